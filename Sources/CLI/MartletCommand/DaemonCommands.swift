@@ -83,13 +83,16 @@ extension ServerCommand {
         }
     }
 
-    struct Restart: ParsableCommand {
+    struct Restart: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Stop and start.")
 
         @OptionGroup var options: ConfigurationOptions
 
-        func run() throws {
+        func run() async throws {
             let daemon = try Daemon.server(options)
+            if daemon.process == nil, await health(options) != nil {
+                throw GraphError(.unavailable, "the server \(startedElsewhere): restart its container or its service")
+            }
             try daemon.stopAndTell(options)
             try daemon.startAndTell()
         }

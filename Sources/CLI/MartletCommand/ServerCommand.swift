@@ -67,7 +67,12 @@ struct ServerCommand: AsyncParsableCommand {
 
         @OptionGroup var options: ConfigurationOptions
 
-        func run() async throws { StandardStream.output.writeLine(try await HealthTool.ask(try options.load())) }
+        func run() async throws {
+            if options.arguments.isEmpty, let word = try await HealthTool.askServerOfContainer(processEnvironment()) {
+                return StandardStream.output.writeLine(word)
+            }
+            StandardStream.output.writeLine(try await HealthTool.ask(try options.load()))
+        }
     }
 
     struct Config: ParsableCommand {

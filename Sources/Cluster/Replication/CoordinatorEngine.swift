@@ -76,6 +76,8 @@ public final class CoordinatorEngine {
 
     public var nextTickAt: Instant { core.nextTickAt }
     public var isLeader: Bool { core.isLeader }
+    /// Whether it has a vote, and leads or hears the leader.
+    var counts: Bool { !core.isNewcomer && core.leader != nil }
     public var committed: ClusterRegister { core.committed }
     package func newest(of database: DatabaseID) -> ClusterRegister { core.newestEntry[database] }
     package var isNewcomer: Bool { core.isNewcomer }

@@ -14,6 +14,7 @@ public final class CoordinatorNode: Sendable {
     private let queue = Monitor(Queue())
     private let thread = Mutex<DedicatedThread?>(nil)
     private let leading = Atomic<Bool>(false)
+    private let counting: Atomic<Bool> = Atomic(false)
     /// Frames that may wait; beyond it the oldest protocols' answer applies: they are dropped and sent again.
     static let queuedFrameCountMaximum = 10_000
 
@@ -42,6 +43,9 @@ public final class CoordinatorNode: Sendable {
     }
 
     public var isLeader: Bool { leading.load(ordering: .relaxed) }
+
+    /// Whether it has a vote, and leads or hears the leader.
+    package var counts: Bool { counting.load(ordering: .relaxed) }
 
     /// Hands over a frame from the network.
     public func receive(_ frame: [UInt8]) {
@@ -72,6 +76,7 @@ public final class CoordinatorNode: Sendable {
             engine.tick(now: .now)
             if let write = engine.beginWrite(now: .now) { writer = start(write) }
             leading.store(engine.isLeader, ordering: .relaxed)
+            counting.store(engine.counts, ordering: .relaxed)
         }
     }
 

@@ -1,4 +1,5 @@
 internal import FileSystem
+internal import Glibc
 package import GraphModel
 package import QueryEngine
 package import Storage
@@ -27,6 +28,10 @@ extension Database: DocumentOpening {
         let path = address.dropFirst("file:".count)
         guard !path.hasPrefix("//") || path.hasPrefix("///") else { throw fail("write file:/// with three slashes") }
         guard let decoded = try? percentDecoded(path) else { throw fail("write % as %25") }
+        guard Glibc.access(directory, X_OK) == 0 || errno != EACCES else {
+            throw fail(
+                "the server, as user \(geteuid()), may not enter the import directory: change its owner or its mode")
+        }
         let file: StreamedFile?
         do throws(FileError) { file = try .regular(decoded, below: directory) } catch {
             throw fail(error.detail)

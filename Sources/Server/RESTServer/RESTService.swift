@@ -71,6 +71,10 @@ public final class RESTService: Sendable {
         /// Whether there is no user yet who could log in, or further databases have not started. Load balancers are told to
         /// send nobody then.
         package var isStarting: @Sendable () -> Bool = { false }
+        /// Whether the coordinator in this process takes part in its group; true without one.
+        package var coordinatorCounts: @Sendable () -> Bool = { true }
+        /// The name that a load balancer's check may ask for.
+        package var installation: String?
         /// Consoles of the web administration that are on.
         public var consoleEngines = ConsoleEngine.allCases
         /// Where the history of this server's activity outlasts a restart; nil: nowhere.
@@ -167,9 +171,14 @@ public final class RESTService: Sendable {
         ExportRoutes().add(to: &table)
         ChangeRoutes(access: access, isDraining: isDraining).add(to: &table)
         UpsertRoutes().add(to: &table)
+        let claims = ClaimRoutes()
+        claims.add(to: &table)
+        let progress = StartupProgress(
+            database.context.databases, isStarting: options.isStarting, coordinatorCounts: options.coordinatorCounts)
         StatusRoutes(
             database: database, control: control, isDraining: isDraining, isStarting: options.isStarting,
-            asksForLogin: options.authenticator != nil
+            asksForLogin: options.authenticator != nil, installation: options.installation, progress: progress,
+            claims: claims
         ).add(to: &table)
         let page = MetricsPage(
             database: database, openTransactions: openTransactions, isDraining: isDraining,

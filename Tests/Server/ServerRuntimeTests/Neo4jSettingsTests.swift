@@ -90,9 +90,9 @@ import Testing
     }
 
     @Test func aMisspeltVariableIsNamed() throws {
-        let environment = ["MARTLET_LOG_LEVEL": "debug", "MARTLET_READONLY": "true", "MARTLET_PORT": "tcp://x"]
+        let environment = ["MARTLET_LOG_LEVL": "debug", "MARTLET_READONLY": "true", "MARTLET_PORT": "tcp://x"]
         let warnings = try load("", environment: environment).warnings
-        #expect(warnings.map { $0.split(separator: " ").last } == ["MARTLET_MARTLET_LOG_LEVEL?", "MARTLET_READ_ONLY?"])
+        #expect(warnings.map { $0.split(separator: " ").last } == ["MARTLET_LOG_LEVEL?", "MARTLET_READ_ONLY?"])
     }
 
     @Test func aFileInNeo4jsFormatAsksForPasswords() throws {

@@ -49,8 +49,13 @@ final class PipeBackup {
             throw GraphError(
                 .configuration, "a pipe takes one whole backup: --keep cannot be, and -incremental needs --work-dir")
         }
-        let scratch =
-            options.offsite.workDirectory == nil ? try translatingErrors(of: ScratchDirectory(for: "backup")) : nil
+        let scratch: ScratchDirectory?
+        do throws(FileError) {
+            scratch = options.offsite.workDirectory == nil ? try ScratchDirectory(for: "backup") : nil
+        } catch {
+            throw GraphError(
+                .storageIO, "\(error). A backup into a pipe is first made on a disk: name a place with --work-dir")
+        }
         let work = (scratch?.path ?? options.offsite.workDirectory ?? "") + "/backup-pipe"
         do throws(FileError) {
             try POSIXFileSystem().createDirectory(work)

@@ -247,14 +247,21 @@ enum APIOperations {
         ("max_lag_ms", "Not ready when it is further behind than that, in milliseconds"),
     ].map { APIOperation.Query($0, $1, schema: #"{"type": "integer", "minimum": 0}"#) }
 
+    /// That of a load balancer.
+    private static func check(_ summary: String, query: [APIOperation.Query] = [], otherwise: Int = 404) -> APIOperation
+    {
+        let installation = APIOperation.Query("installation", "421 unless martlet.installation is this")
+        return APIOperation(summary, query: query + [installation], .text(200), .text(otherwise), .text(421))
+    }
+
     private static let status: [String: APIOperation] = [
         "GET /hastatus": APIOperation("Everything about this member", .json("Status")),
-        "GET /hastatus/master": APIOperation("Whether this is a master that takes writes", .text(200), .text(404)),
-        "GET /hastatus/slave": APIOperation("Whether this is a slave that serves", query: lag, .text(200), .text(404)),
-        "GET /hastatus/read": APIOperation("Whether this member serves reads", query: lag, .text(200), .text(404)),
-        "GET /hastatus/available": APIOperation("Whether this member serves anything", .text(200), .text(503)),
-        "GET /hastatus/connected": APIOperation(
-            "Whether this member serves, and is in touch with a master", .text(200), .text(404)),
+        "GET /hastatus/master": check("Whether this is a master that takes writes"),
+        "GET /hastatus/slave": check("Whether this is a slave that serves", query: lag),
+        "GET /hastatus/read": check("Whether this member serves reads", query: lag),
+        "GET /hastatus/available": check("Whether this member serves anything", otherwise: 503),
+        "GET /hastatus/connected": check("Whether this member serves, and is in touch with a master"),
+        "GET /hastatus/ready": check("The same, once it has caught up after its start"),
         "GET /db/manage/server/jmx": APIOperation("Where the management beans are", .json("Object")),
         "POST /db/manage/server/jmx/query": APIOperation(
             "The management beans whose names fit one of some patterns", body: "BeanPatterns", .json("List")),
@@ -271,11 +278,9 @@ enum APIOperations {
                     "span", "The last hour, by default", schema: #"{"enum": ["hour", "day", "month"]}"#)
             ], .json("Object")),
         "GET /health": APIOperation("Whether the process is healthy", .json("Object"), .json("Object", 503)),
-        "GET /db/manage/server/ha/master": APIOperation(
-            "Whether this is a master that takes writes", .text(200), .text(404)),
-        "GET /db/manage/server/ha/slave": APIOperation(
-            "Whether this is a slave that serves", query: lag, .text(200), .text(404)),
-        "GET /db/manage/server/ha/available": APIOperation("master, slave, or UNKNOWN", .text(200), .text(404)),
+        "GET /db/manage/server/ha/master": check("Whether this is a master that takes writes"),
+        "GET /db/manage/server/ha/slave": check("Whether this is a slave that serves", query: lag),
+        "GET /db/manage/server/ha/available": check("master, slave, or UNKNOWN"),
     ]
 
     private static let cluster: [String: APIOperation] = [
@@ -291,10 +296,9 @@ enum APIOperations {
         "POST /db/{name}/cluster/checksums": APIOperation(
             "Compares the members' graphs of this database", .json("Object", 202)),
         "GET /dbms/cluster/status": APIOperation("The same for each name of the database", .json("Objects")),
-        "GET /db/{name}/cluster/writable": APIOperation(
-            "Whether this is a master that takes writes", .text(200), .text(404)),
-        "GET /db/{name}/cluster/read-only": APIOperation("Whether this is a slave that serves", .text(200), .text(404)),
-        "GET /db/{name}/cluster/available": APIOperation("Whether this member serves", .text(200), .text(404)),
+        "GET /db/{name}/cluster/writable": check("Whether this is a master that takes writes"),
+        "GET /db/{name}/cluster/read-only": check("Whether this is a slave that serves"),
+        "GET /db/{name}/cluster/available": check("Whether this member serves"),
         "GET /db/manage/server/ha/members": APIOperation("The members of the cluster", .json("Members")),
         "POST /db/manage/server/ha/switch-master": APIOperation(
             "Makes a member, or the best one, the master", body: "SwitchMaster", needsBody: false, .json("Object")),
@@ -304,6 +308,9 @@ enum APIOperations {
             "Makes the whole cluster refuse writes, or take them again", body: "ReadOnlyMode", .empty()),
         "POST /db/manage/server/ha/hold-drain": APIOperation(
             "Keeps a member drained through its restarts, or no longer", body: "HeldDrain", .empty()),
+        "POST /db/manage/server/ha/claim": APIOperation(
+            "Keeps other rolling restarts away from this member for some seconds", body: "Claim", .empty(),
+            .json("Object", 409)),
         "POST /db/manage/server/ha/add-coordinator": APIOperation(
             "Lets a new coordinator that runs vote", body: "CoordinatorAddress", .json("Object")),
         "POST /db/manage/server/ha/remove-coordinator": APIOperation(

@@ -231,6 +231,10 @@ enum APISchemas {
             #"{"type": "object", "required": ["id", "held"], "properties": {"id": {"type": "integer", "minimum": 0}, "held": {"type": "boolean"}}}"#
         ),
         (
+            "Claim",
+            #"{"type": "object", "required": ["token", "description", "seconds"], "properties": {"token": {"type": "string", "maxLength": 64}, "description": {"type": "string", "maxLength": 256}, "seconds": {"type": "integer", "minimum": 0, "maximum": 3600}}}"#
+        ),
+        (
             "TakeOver",
             #"{"type": "object", "required": ["accept_loss"], "properties": {"accept_loss": {"enum": [true]}}}"#
         ),

@@ -11,17 +11,22 @@ struct StatusRoutes: Sendable {
     let isDraining: @Sendable () -> Bool
     let isStarting: @Sendable () -> Bool
     let asksForLogin: Bool
+    /// `martlet.installation`.
+    let installation: String?
+    let progress: StartupProgress
+    let claims: ClaimRoutes
 
     func add(to table: inout RouteTable) {
         table.add("/hastatus", isStatus: true, [(.get, .anyUser, .own(everything))])
-        table.add("/hastatus/master", isStatus: true, [(.get, .anybody, .own(master))])
-        table.add("/hastatus/slave", isStatus: true, [(.get, .anybody, .own(slave))])
-        table.add("/hastatus/read", isStatus: true, [(.get, .anybody, .own(read))])
-        table.add("/hastatus/available", isStatus: true, [(.get, .anybody, .own(available))])
-        table.add("/hastatus/connected", isStatus: true, [(.get, .anybody, .own(connected))])
-        table.add("/db/manage/server/ha/master", isStatus: true, [(.get, .anybody, .own(master))])
-        table.add("/db/manage/server/ha/slave", isStatus: true, [(.get, .anybody, .own(slave))])
-        table.add("/db/manage/server/ha/available", isStatus: true, [(.get, .anybody, .own(laterAvailable))])
+        table.add("/hastatus/master", isStatus: true, [(.get, .anybody, check(master))])
+        table.add("/hastatus/slave", isStatus: true, [(.get, .anybody, check(slave))])
+        table.add("/hastatus/read", isStatus: true, [(.get, .anybody, check(read))])
+        table.add("/hastatus/available", isStatus: true, [(.get, .anybody, check(available))])
+        table.add("/hastatus/connected", isStatus: true, [(.get, .anybody, check(connected))])
+        table.add("/hastatus/ready", isStatus: true, [(.get, .anybody, check(ready))])
+        table.add("/db/manage/server/ha/master", isStatus: true, [(.get, .anybody, check(master))])
+        table.add("/db/manage/server/ha/slave", isStatus: true, [(.get, .anybody, check(slave))])
+        table.add("/db/manage/server/ha/available", isStatus: true, [(.get, .anybody, check(laterAvailable))])
         table.add("/db/manage/server/ha/members", [(.get, .anyUser, .own(members))])
         table.add("/db/manage/server/ha/switch-master", [(.post, .operate, .own(switchMaster))])
         table.add("/db/manage/server/ha/remove-member", [(.post, .operate, .own(removeMember))])
@@ -42,11 +47,24 @@ struct StatusRoutes: Sendable {
         table.add("/health", isStatus: true, [(.get, .anybody, .own(health))])
     }
 
+    /// A load balancer's check, which may name the installation that it expects. An address can pass to another cluster's server.
+    ///
+    /// That one says 421 and not 404, with which proxies would let open connections go on.
+    private func check(_ answer: @escaping @Sendable (Call) throws(GraphError) -> Answer) -> Handler {
+        .own { call throws(GraphError) in
+            if let expected = try call.target.parameter("installation"), !expected.isEmpty, expected != installation {
+                let misdirected = HTTPResponse.Status(code: 421)
+                return .text(misdirected, "martlet.installation is another one here")
+            }
+            return try answer(call)
+        }
+    }
+
     /// A check of Neo4j 5.
     private func addClusterCheck(
         _ name: String, to table: inout RouteTable, _ holds: @escaping @Sendable (Readiness) -> Bool
     ) {
-        let handler = Handler.own { call throws(GraphError) in
+        let handler = check { call throws(GraphError) in
             yes(holds(readiness(try call.database.get().status)))
         }
         table.add("/db/{name}/cluster/" + name, isStatus: true, [(.get, .anybody, handler)])
@@ -123,6 +141,8 @@ struct StatusRoutes: Sendable {
 
     private func connected(_ call: Call) -> Answer { yes(current.readiness.isConnected) }
 
+    private func ready(_ call: Call) -> Answer { yes(progress.hasCaughtUp && current.readiness.isConnected) }
+
     private func laterAvailable(_ call: Call) -> Answer {
         let readiness = current.readiness
         return .text(readiness.isReadable ? .ok : .notFound, readiness.word)
@@ -136,7 +156,8 @@ struct StatusRoutes: Sendable {
             failedConstraints: database.context.databases.all.flatMap(\.failedConstraints),
             masterless: database.context.databases.masterless,
             accessWarning: database.context.databases.accessWarning,
-            ageOfUsers: database.context.databases.ageOfAccounts)
+            ageOfUsers: database.context.databases.ageOfAccounts, installation: installation,
+            hasCaughtUp: progress.hasCaughtUp, claimant: claims.holder)
         json.object(report, StatusFields.all)
         return Answer(.ok, .json, .bytes(json.bytes))
     }

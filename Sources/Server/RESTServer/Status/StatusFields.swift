@@ -16,6 +16,9 @@ enum StatusFields {
         let masterless: [String]
         let accessWarning: String?
         let ageOfUsers: Milliseconds?
+        let installation: String?
+        let hasCaughtUp: Bool
+        let claimant: String?
     }
 
     typealias Position = LogPosition
@@ -38,6 +41,10 @@ enum StatusFields {
         .flag("connected", "Whether it serves reads, and is in touch with a master that has its quorum") {
             $0.readiness.isConnected
         },
+        .flag(
+            "caught_up",
+            "Whether, once since its start, it has counted in all its databases that have a master, and as a coordinator"
+        ) { $0.hasCaughtUp },
         .flag("writable", "Whether it serves, and a write sent to it now can commit") { $0.readiness.isWritable },
         .object("obstacle", "Why a write sent to it now does not commit", obstacle) { $0.status.obstacle },
         .flag("read_only", "Whether the cluster is in read-only mode, or this server has `read_only=true`") {
@@ -48,6 +55,8 @@ enum StatusFields {
         },
         .number("server_id", "`ha.server_id`") { $0.status.serverID.map { UInt64($0.rawValue) } },
         .text("cluster_name", "`ha.cluster_name`") { $0.status.clusterName },
+        .text("installation", "`martlet.installation`") { $0.installation },
+        .text("claimed_by", "The rolling restart that is under way") { $0.claimant },
         .text("store_id", "The id that a store and all its copies share") { $0.status.storeID?.description },
         .number("epoch", "Number of the present mastership; it only grows") { $0.status.epoch.rawValue },
         .number("master_id", "`ha.server_id` of the master that this member knows") {

@@ -102,7 +102,8 @@ struct BackupAssembly: Sendable {
             logger.info("backup service listens", metadata: ["address": "\(address)"])
             return BackupAssembly(service: service, address: configuration.announced(address).description)
         } catch {
-            throw GraphError(error.code, "\(Settings.backupPort.name)=\(wanted.port): \(error.message)")
+            let keys = "\(configuration.keyOfBackupHost)=\(host), \(Settings.backupPort.name)=\(wanted.port)"
+            throw GraphError(error.code, "\(keys): \(error.message)")
         }
     }
 

@@ -39,6 +39,7 @@ extension DatabaseFactories {
         assembly.control = parts.group
         assembly.cluster = (parts.group, onFailure)
         assembly.relays = parts.relays
+        if let coordinator { assembly.coordinatorCounts = { coordinator.counts } }
         assembly.offerForBackups = { parts.backup.offer($0) }
         assembly.changeCoordinator = { address, isAdded throws(GraphError) in
             try await parts.coordinators.change(isAdded ? .add(address) : .remove(address))

@@ -14,6 +14,27 @@ extension Configuration {
             ?? value(Settings.haServer).flatMap { HostPort($0)?.host } ?? value(Settings.webAddress)
     }
 
+    /// The setting that ``backupHost`` comes from.
+    var keyOfBackupHost: String {
+        let keys = [Settings.backupAddress.name, Settings.haListenAddress.name, Settings.haServer.name]
+        return keys.first { entries[$0] != nil } ?? Settings.webAddress.name
+    }
+
+    /// Replaces `ha.coordinator=auto` by the entry of `ha.coordinators` that has this member's host, or by none.
+    ///
+    /// Throws `.configuration` if there are several.
+    mutating func chooseCoordinator() throws(GraphError) {
+        let key = Settings.coordinator.name
+        guard let entry = entries[key], entry.text == Settings.automatic else { return }
+        let host = value(Settings.haServer).flatMap(HostPort.init)?.host
+        let own = (value(Settings.coordinators) ?? []).filter { HostPort($0)?.host == host }
+        guard own.count <= 1 else {
+            throw GraphError(
+                .configuration, "\(entry.source): \(key)=auto fits \(own.joined(separator: " and ")): name one of them")
+        }
+        entries[key] = own.first.map { Entry(text: $0, source: "\(entry.source), auto") }
+    }
+
     /// What to tell other members of a listener.
     func announced(_ address: HostPort) -> HostPort {
         guard ["0.0.0.0", "::", value(Settings.haListenAddress)].contains(address.host),

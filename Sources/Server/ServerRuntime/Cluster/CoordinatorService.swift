@@ -94,6 +94,8 @@ public final class CoordinatorService: Sendable {
         self.node = node
     }
 
+    var counts: Bool { node.counts }
+
     /// Takes a frame from within the process.
     func receive(_ frame: [UInt8]) { node.receive(frame) }
 

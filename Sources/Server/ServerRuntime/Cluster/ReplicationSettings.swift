@@ -21,7 +21,7 @@ extension ReplicationOptions {
         foundsWithDatabases = true
         let layout = InstallationLayout(location: configuration.path(Settings.location))
         storeThatAllowsDatabases = layout.storeThatAllowsDatabases(inCluster: true, POSIXFileSystem())
-        mayFound = configuration.value(Settings.mayFound)
+        mayFound = configuration.value(Settings.mayFound) && !configuration.awaitsRestore
         waitsForFounders = configuration.value(Settings.waitsForFounders)
         heartbeatInterval = configuration.value(Settings.heartbeatInterval)
         leaseTime = configuration.value(Settings.leaseTime)

@@ -13,6 +13,8 @@ extension Configuration {
             Settings.webAddress.name: ContainerImage.listenAddress,
             Settings.importDirectory.name: image.importDirectory,
             Settings.requestLogFile.name: image.logDirectory.map { $0 + "/http.log" },
+            // An engine kills a container 10 s after it has asked it to stop.
+            Settings.stopLimit.name: image.followsNeo4j && value(Settings.mode) == .single ? "6s" : nil,
         ]
         for case (let key, let text?) in defaults where entries[key] == nil {
             entries[key] = Entry(text: text, source: Self.imageSource)

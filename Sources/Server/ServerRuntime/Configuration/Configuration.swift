@@ -52,7 +52,7 @@ public struct Configuration: Sendable {
         if let file {
             try readFile(file)
         } else if let mounted = image?.configurationFile {
-            try read(try Self.contents(of: mounted), mounted)
+            try readFileOrDirectory(mounted)
             // In Neo4j's image the variable overrides this file.
             if neo4j.variableWithoutLogins != nil { entries[Settings.authEnabled.name] = nil }
         }
@@ -61,6 +61,7 @@ public struct Configuration: Sendable {
         for (key, value) in overrides { try set(key, value, Self.commandLine) }
 
         if let image { applyDefaults(of: image) }
+        try chooseCoordinator()
         try applyRestrictions()
         try checkProviders(variables: environment.filter { !$0.value.isEmpty }.keys)
         try initialPassword?.requireAcceptable(characterCountMinimum: value(Settings.passwordLength))
@@ -81,13 +82,24 @@ public struct Configuration: Sendable {
 
     private static func contents(of file: String) throws(GraphError) -> [UInt8] {
         do throws(FileError) { return try readStream(file) } catch {
-            throw GraphError(.configuration, "cannot read the configuration: \(error)")
+            throw GraphError(.configuration, "cannot read the configuration: \(error)\(ownerHint(for: file))")
+        }
+    }
+
+    /// Neo4j's chart mounts `neo4j.conf` as a directory, with a file for each key. Kubernetes adds entries that begin with a dot.
+    private mutating func readFileOrDirectory(_ path: String) throws(GraphError) {
+        guard lastPathComponent(of: path) == "neo4j.conf", let names = try? POSIXFileSystem().list(path) else {
+            return try read(try Self.contents(of: path), path)
+        }
+        for key in names.sorted() where !key.hasPrefix(".") {
+            let lines = TextEncoding.lines(of: try Self.contents(of: "\(path)/\(key)"))
+            try set(key, String(lines.joined(separator: " ").trimmingSpaces), "\(path)/\(key)")
         }
     }
 
     private mutating func readFile(_ file: String) throws(GraphError) {
         if lastPathComponent(of: file) == CoordinatorFile.name { coordinatorFile = CoordinatorFile() }
-        try read(try Self.contents(of: file), file)
+        try readFileOrDirectory(file)
         if let coordinatorFile {
             self.coordinatorFile = nil
             for (key, text) in try coordinatorFile.settings(home: baseDirectory) where entries[key] == nil {
@@ -133,10 +145,20 @@ public struct Configuration: Sendable {
                 continue
             }
             let doubled = "MARTLET_" + variable
-            guard let meant = names.first(where: { $0 == doubled || Self.distance($0, variable) <= 2 }) else {
+            if let key = names.firstIndex(of: doubled).map({ Settings.all[$0].name }) ?? families.key(for: doubled) {
+                if environment[doubled] == nil { setUnlessInvalid(key, text, "environment variable \(variable)") }
                 continue
             }
+            let spellings = names.map { $0.replacing("MARTLET_MARTLET_", with: "MARTLET_") } + names
+            guard let meant = spellings.first(where: { Self.distance($0, variable) <= 2 }) else { continue }
             warnings.append("unknown environment variable \(variable) is ignored. Did you mean \(meant)?")
+        }
+    }
+
+    /// Releases before 0.5.0 ignore a variable without the doubled prefix, and what they started must still start.
+    private mutating func setUnlessInvalid(_ key: String, _ text: String, _ source: String) {
+        do throws(GraphError) { try set(key, text, source) } catch {
+            warnings.append("\(error.message). It is ignored")
         }
     }
 

@@ -131,7 +131,10 @@ enum Neo4j5Keys {
     static func isWithoutMeaning(_ key: String) -> Bool {
         [
             "server.memory.", "dbms.memory.heap.", "dbms.memory.pagecache.", "server.jvm.", "dbms.jvm.",
-            "dbms.security.procedures.unrestricted", "dbms.usage_report.",
+            "dbms.security.procedures.unrestricted", "dbms.usage_report.", "server.directories.plugins",
+            "server.logs.config",
+            "server.logs.user.config", "server.logs.gc.", "server.config.strict_validation.", "dbms.kubernetes.",
+            "server.bolt.connection_keep_alive", "internal.dbms.ssl.system.ignore_dot_files",
         ].contains(where: key.hasPrefix)
     }
 }

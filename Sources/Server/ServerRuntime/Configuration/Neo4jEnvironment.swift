@@ -15,7 +15,8 @@ struct Neo4jEnvironment {
             do throws(GraphError) {
                 try Account.requireAcceptable(password: text, characterCountMinimum: characterCountMinimum)
             } catch {
-                throw GraphError(.configuration, "\(variable) is not valid: \(error.message)")
+                let remedy = text.count < characterCountMinimum ? " \(Settings.passwordLength.name) allows fewer" : ""
+                throw GraphError(.configuration, "\(variable) is not valid: \(error.message)\(remedy)")
             }
         }
     }
@@ -72,7 +73,7 @@ struct Neo4jEnvironment {
         do throws(FileError) {
             return String(decoding: try readStream(path), as: UTF8.self)
         } catch {
-            throw GraphError(.configuration, "cannot read \(variable): \(error)")
+            throw GraphError(.configuration, "cannot read \(variable): \(error)\(ownerHint(for: path))")
         }
     }
 

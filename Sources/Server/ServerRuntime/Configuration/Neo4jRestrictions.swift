@@ -19,7 +19,7 @@ struct Neo4jRestrictions {
     static func covers(_ key: String) -> Bool {
         let names = [readOnlyDatabases, writableDatabases, httpEnabled, httpModules, readsFiles, procedures]
         return (names + [authorizers, requiresAccount, readOnlyShell] + tlsPolicies.map { $0 + ".client_auth" })
-            .contains(key)
+            .contains(key) || TLSPolicy.covers(key)
     }
 
     private(set) var configuration: Configuration
@@ -63,7 +63,7 @@ struct Neo4jRestrictions {
             if try flag(Self.httpEnabled) == false { warn(Self.httpEnabled, "HTTP is served, to this machine only") }
             return warn(Self.httpModules, "all of HTTP is served, to this machine only")
         }
-        if try flag(Self.httpEnabled) == false { try refuse(Self.httpEnabled, "HTTP is always served. \(remedy)") }
+        if try flag(Self.httpEnabled) == false { try closePlainHTTP(otherwise: remedy) }
         if configuration.neo4jEntries[Self.httpModules] != nil,
             !names(Self.httpModules).contains("transactional_endpoints")
         {
@@ -76,6 +76,20 @@ struct Neo4jRestrictions {
         if !["", "0.0.0.0", "::", host].contains(Neo4jValue.address(secure.text).host) {
             try refuse(Neo4j5Keys.httpsListenAddress, "HTTPS listens where HTTP does, at \(host). \(remedy)")
         }
+    }
+
+    /// Only where HTTPS is asked for by name: Neo4j serves none by default.
+    private mutating func closePlainHTTP(otherwise remedy: String) throws(GraphError) {
+        guard configuration.isSet(Settings.secureEnabled), configuration.value(Settings.secureEnabled),
+            let entry = configuration.neo4jEntries[Self.httpEnabled]
+        else {
+            return try refuse(
+                Self.httpEnabled,
+                "HTTP is always served. With server.https.enabled=true it tells only the health; \(remedy)")
+        }
+        configuration.entries[Settings.requiresHTTPS.name] = .init(text: "true", source: entry.source)
+        configuration.warnings.append(
+            "\(entry.source): \(Self.httpEnabled)=false: plain HTTP stays open to this machine, and for health checks")
     }
 
     private func requireKnownLogins() throws(GraphError) {

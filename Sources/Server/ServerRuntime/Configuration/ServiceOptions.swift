@@ -53,5 +53,6 @@ extension RESTService.Options {
             directory.map { $0 + "/activity" } ?? configuration.path(Settings.location) + ".activity")
         self.configuration = configuration.descriptions.map { ($0.name, $0.meaning, $0.value) }
         self.isClustered = isClustered
+        installation = configuration.value(Settings.installation).flatMap(Parse.text)
     }
 }

@@ -54,7 +54,7 @@ extension Settings {
             syncSetMinimum.key, slaveOnly.key, zone.key, commitZones.key, priority.key, failbackDelay.key, drained.key,
             lagLimit.key, stallLimit.key,
             updateMode.key, protocolVersion.key, bookmarkTimeout.key,
-            agentCheckPort.key,
+            agentCheckPort.key, installation.key, restoreSource.key, restoreKey.key,
             backupEnabled.key, backupAddress.key, backupPort.key, copyRate.key,
             authEnabled.key, failedLoginMaximum.key, loginLockTime.key, passwordLength.key, passwordCost.key,
             privilegesAgeMaximum.key, writesNeedEveryLabel.key,

@@ -301,8 +301,9 @@ public enum Settings {
         "ha.etcd.password", allowed: "any text", "Password of ha.etcd.user", isSecret: true,
         parse: Parse.text)
     public static let coordinator = OptionalSetting<String>(
-        "ha.coordinator", allowed: "host:port, one of ha.coordinators",
-        "The coordinator that this process hosts; absent: none", parse: Parse.address)
+        "ha.coordinator", allowed: "host:port, one of ha.coordinators; auto",
+        "The coordinator that this process hosts; auto: the one with the host of ha.server, if there is one; absent: none",
+        parse: { $0 == automatic ? $0 : Parse.address($0) })
     public static let coordinatorClientPort = OptionalSetting<Int>(
         "ha.coordinator.client_port", allowed: "0 to 65535",
         "Another port, at the host of ha.coordinator, where members reach this coordinator; the manual's clientPort",

@@ -23,7 +23,11 @@ struct StoreSearch {
     init(named: String?, dataDirectories: [String], earlier: String, databaseName: String) {
         let fileSystem = POSIXFileSystem()
         // A volume may be mounted at any of these levels. The deepest one is that which outlives the container.
-        func levels(_ data: String) -> [String] { ["\(data)/databases/\(databaseName)", data + "/databases", data] }
+        func levels(_ data: String) -> [String] {
+            ["\(data)/databases/\(databaseName)"] + Self.onlyVolume(below: data + "/databases") + [
+                data + "/databases", data,
+            ]
+        }
         let volume = dataDirectories.first.map { levels($0).first(where: fileSystem.isMountPoint) ?? $0 }
         preferred = named ?? volume.map { $0 + "/" + Self.storeName } ?? earlier
 
@@ -34,6 +38,15 @@ struct StoreSearch {
             dataDirectories.lazy.compactMap { data in
                 Self.neo4jDatabase(in: data, preferring: databaseName).map { (data, $0) }
             }.first
+    }
+
+    /// Such as `graph.db`, where Neo4j 3 has its store. Among several, none is chosen.
+    private static func onlyVolume(below directory: String) -> [String] {
+        let fileSystem = POSIXFileSystem()
+        let names = ((try? fileSystem.list(directory)) ?? []).filter { $0 != "system" }
+        let volumes = names.map { directory + "/" + $0 }.filter(fileSystem.isMountPoint)
+        let inUse = volumes.filter { holdsStore($0 + "/" + storeName) }
+        return volumes.count == 1 ? volumes : inUse
     }
 
     /// A member that has lost its store, and a coordinator, have their state beside that place.

@@ -20,6 +20,8 @@ public struct DatabaseAssembly: Sendable {
     /// What the other databases of a member take part with, and what ends the process.
     var cluster: (group: MemberGroup, onFailure: @Sendable (GraphError) -> Void)?
     var relays: Relays?
+    /// Whether the coordinator in this process takes part in its group; true without one.
+    var coordinatorCounts: @Sendable () -> Bool = { true }
     var watchdog: Watchdog?
     /// Lets the backup service serve all databases.
     var offerForBackups: @Sendable (BackupService.Databases) -> Void = { _ in }

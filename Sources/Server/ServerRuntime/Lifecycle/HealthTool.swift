@@ -1,3 +1,4 @@
+internal import FileSystem
 package import GraphModel
 internal import HTTPClient
 internal import Transport
@@ -11,10 +12,27 @@ package enum HealthTool {
         guard port != 0 else {
             throw GraphError(.configuration, "\(Settings.webPort.name)=0: only the server knows its port; name one")
         }
-        let host = configuration.value(Settings.webAddress)
-        // Who listens everywhere listens here, too.
-        let own = ["0.0.0.0": "127.0.0.1", "::": "::1"][host] ?? host
-        let address = HostPort(host: own, port: port).description
+        return try await ask(at: localAddress(host: configuration.value(Settings.webAddress), port: port))
+    }
+
+    /// The same at the address that the server has left in its container; nil if there is none.
+    package static func askServerOfContainer(_ environment: [String: String]) async throws(GraphError) -> String? {
+        guard let path = ContainerImage(environment)?.addressFile, let bytes = try? readStream(path) else { return nil }
+        return try await ask(at: String(decoding: bytes, as: UTF8.self))
+    }
+
+    /// Without that file the check goes by the settings that it can see.
+    static func leaveAddress(host: String, port: Int, in image: ContainerImage?) {
+        guard let path = image?.addressFile else { return }
+        try? POSIXFileSystem().replace(path, with: Array(localAddress(host: host, port: port).utf8))
+    }
+
+    /// Who listens everywhere listens here, too.
+    private static func localAddress(host: String, port: Int) -> String {
+        HostPort(host: ["0.0.0.0": "127.0.0.1", "::": "::1"][host] ?? host, port: port).description
+    }
+
+    private static func ask(at address: String) async throws(GraphError) -> String {
         let request = ClientRequest("GET", "/health", headers: [("Accept", "application/json")], timeout: .total(2000))
         let answer = try await WebClient(WebAddress("http://" + address), proxy: nil).send(request)
         var word = "HTTP status \(answer.status)"

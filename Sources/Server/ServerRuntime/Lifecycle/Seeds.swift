@@ -8,7 +8,6 @@ struct Seeds: Sendable {
     let logger: Logger
 
     private static let scheme: String = "file:///"
-    private static let noteIntervalNanoseconds: UInt64 = 5_000_000_000
 
     /// The directory that an address means. Throws `.argumentError`.
     func locate(_ address: String) throws(GraphError) -> String {
@@ -30,28 +29,15 @@ struct Seeds: Sendable {
 
     /// Checks a seed where it lies.
     func verify(_ source: String) throws(GraphError) {
-        let check = try RestoreTool.verifySeed(source, report: progressLog(of: source, from: source))
+        let check = try RestoreTool.verifySeed(source, report: progressLog(of: source, from: source, logger))
         try requireConsistent(check, source)
     }
 
     /// Verifies the copy as a restore does.
     func copy(_ source: String, to target: String) throws(GraphError) {
         let options = RestoreTool.Options(source: source, target: target)
-        let summary = try RestoreTool.run(options, report: progressLog(of: target, from: source))
+        let summary = try RestoreTool.run(options, report: progressLog(of: target, from: source, logger))
         try requireConsistent(summary.check, source)
-    }
-
-    private func progressLog(of subject: String, from source: String) -> (BackupTool.Event) -> Void {
-        var notedAt = monotonicNanoseconds()
-        return { event in
-            guard monotonicNanoseconds() - notedAt >= Self.noteIntervalNanoseconds else { return }
-            notedAt = monotonicNanoseconds()
-            switch event {
-            case .note(let line): logger.info("\(subject): \(line)")
-            case .copying(let progress): logger.info("\(subject): copying \(source): \(Int(progress.part * 100)) %")
-            case .checking(let part): logger.info("\(subject): checking: \(Int(part * 100)) %")
-            }
-        }
     }
 
     private func requireConsistent(_ check: BackupTool.Summary.Check?, _ source: String) throws(GraphError) {

@@ -35,7 +35,9 @@ extension Server {
         logger.info(
             "Bolt listens",
             metadata: ["address": "\(options.host):\(service.port)", "tls": "\(options.tlsLevel.rawValue)"])
-        http.setBoltAddress(service.isAdvertised ? service.address : ":\(service.port)")
+        // Where routing tables name the address that a client has used, the members' own names may be of no use to it.
+        let namesItself = options.routesAtServer ? configuration.value(Settings.boltAdvertisedAddress) != nil : true
+        http.setBoltAddress(service.isAdvertised && namesItself ? service.address : ":\(service.port)")
         return service
     }
 

@@ -24,11 +24,14 @@ extension Server {
         // What has to change when the next step fails.
         var key = Settings.certificate.name
         do throws(GraphError) {
-            let identity = try secureIdentity()
-            let clientAuthorityPath = configuration.path(Settings.clientAuthority)
-            if clientAuthorityPath != nil { key += ", \(Settings.clientAuthority.name)" }
-            let security = try TLSServer(
-                identity: identity, clientAuthorityPath: clientAuthorityPath, onRenewal: logger.renewals("clients"))
+            let (identity, security): (TLSIdentity, TLSServer)
+            if let ofPolicy = certificate(of: .https) {
+                (identity, security) = ofPolicy
+            } else {
+                identity = try secureIdentity()
+                if configuration.path(Settings.clientAuthority) != nil { key += ", \(Settings.clientAuthority.name)" }
+                security = try makeTLSServer(identity)
+            }
             key = Settings.securePort.name
             let port = try await http.startSecure(on: portForHTTPS, security)
             let host = configuration.value(Settings.webAddress)
@@ -40,6 +43,23 @@ extension Server {
             logger.warning("no HTTPS: \(error.message); \(Settings.secureEnabled.name)=false says that none is wanted")
             return nil
         }
+    }
+
+    /// nil without that policy. Also, with a warning, where its files cannot be used: releases before 0.5.0 start then.
+    func certificate(of policy: TLSPolicy) -> (identity: TLSIdentity, server: TLSServer)? {
+        guard let identity = policy.identity(in: configuration) else { return nil }
+        do throws(GraphError) { return (identity, try makeTLSServer(identity)) } catch {
+            let hint = ownerHint(for: identity.keyPath)
+            logger.warning(
+                "\(policy.prefix)* is not in force, so clients get another certificate: \(error.message)\(hint)")
+            return nil
+        }
+    }
+
+    private func makeTLSServer(_ identity: TLSIdentity) throws(GraphError) -> TLSServer {
+        try TLSServer(
+            identity: identity, clientAuthorityPath: configuration.path(Settings.clientAuthority),
+            onRenewal: logger.renewals("clients"))
     }
 
     private var portForHTTPS: Int {

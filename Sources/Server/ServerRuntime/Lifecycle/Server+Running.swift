@@ -17,6 +17,10 @@ extension Server {
     /// - Parameter onHangup: what HUP is for.
     public func runUntilSignal(onHangup: @escaping @Sendable () -> Void = {}) async throws(GraphError) {
         let (events, sender) = AsyncStream.makeStream(of: Event.self)
+        // Users of Neo4j's image send it for a dump of Java's threads.
+        if configuration.image != nil { Glibc.signal(SIGQUIT, SIG_IGN) }
+        // It may take hours, and the next start repeats it. So a signal ends the process at once.
+        try await restoreAtFirstStart()
         let signals = await Signal.trap(.sigterm, .sigint, .sighup)
         let watcher = Task { [weak self] in
             var count = 0

@@ -17,6 +17,7 @@ public final class Server: Sendable {
     private let factory: DatabaseFactory
     let logger: Logger
     private let parts = Mutex<Parts?>(nil)
+    private let hasConsideredRestore: Atomic<Bool> = Atomic(false)
 
     private struct Parts: Sendable {
         let assembly: DatabaseAssembly
@@ -82,6 +83,10 @@ public final class Server: Sendable {
             for line in configuration.dump.split(separator: "\n") { logger.info("\(line)") }
         }
         try configuration.prepareStart()
+        if let risk = configuration.image?.risk(toStoreAt: configuration.path(Settings.location)) {
+            logger.warning("\(risk)")
+        }
+        if embedding.database == nil { try await restoreAtFirstStart() }
         let several = try SeveralDatabases(configuration, opensStore: embedding.database == nil, logger)
         let spill = embedding.isDatabaseBorrowed ? nil : try configuration.openSpillDirectory()
         if !embedding.isDatabaseBorrowed { MemorySetup(configuration: configuration, logger: logger).run() }
@@ -136,6 +141,14 @@ public final class Server: Sendable {
         security.recordStart()
     }
 
+    /// Only the first call does anything.
+    func restoreAtFirstStart() async throws(GraphError) {
+        if hasConsideredRestore.exchange(true, ordering: .relaxed) { return }
+        guard let restore = FirstRestore(configuration, logger) else { return }
+        try configuration.prepareStart()
+        try await restore.run()
+    }
+
     private func makeDatabase(
         _ assembly: DatabaseAssembly, _ embedding: Embedding, _ security: ServerSecurity, _ memory: MemoryBudget
     ) -> Database {
@@ -172,6 +185,7 @@ public final class Server: Sendable {
             let port = try await listen(http)
             let host = configuration.value(Settings.webAddress)
             warnWhenOpen(host)
+            HealthTool.leaveAddress(host: host, port: port, in: configuration.image)
             logger.info("HTTP listens", metadata: ["address": "\(host):\(port)"])
             let certificate = try await listenSecurely(http)
             if let certificate {
@@ -179,8 +193,10 @@ public final class Server: Sendable {
                 let address = configuration.announced(HostPort(host: host, port: http.securePort))
                 database.change { $0.operations.httpsAddress = address.description }
             }
+            let ownOfBolt = self.certificate(of: .bolt)?.server
+            if let ownOfBolt { open.security.certificates.add("bolt") { ownOfBolt.certificateEnds } }
             let bolt = try await listenForBolt(
-                database, http, certificate, open.authenticator, open.security.audit, assembly.relays)
+                database, http, ownOfBolt ?? certificate, open.authenticator, open.security.audit, assembly.relays)
             parts.withLock { $0?.bolt = bolt }
             if let agentPort = configuration.value(Settings.agentCheckPort) {
                 try await startAgentCheck(HostPort(host: host, port: agentPort), database, http, open.security)
@@ -205,6 +221,7 @@ public final class Server: Sendable {
         options.rules = security.rules
         options.changeCoordinator = assembly.changeCoordinator
         options.relays = assembly.relays
+        options.coordinatorCounts = assembly.coordinatorCounts
         options.audit = security.audit
         options.certificateEnds = { [certificates = security.certificates] in certificates.ends }
         options.resourceUsage = { resources.usage }
