@@ -1,5 +1,6 @@
 """The Dockerfile: its steps carried out in a directory for each stage."""
 
+import copy
 import json
 import os
 import re
@@ -28,6 +29,19 @@ def parse_dockerfile(path):
     if pending:
         raise Problem(f"{path}: the last line is continued and ends")
     return found
+
+
+def steps_of(path: str, target: str) -> list[tuple[str, str]]:
+    """The instructions of a stage with their arguments, after those of the stage that it begins with."""
+    stages: dict[str, list[tuple[str, str]]] = {}
+    steps: list[tuple[str, str]] = []
+    for _, instruction, rest in parse_dockerfile(path):
+        if instruction == "FROM":
+            origin, _, name = rest.partition(" AS ")
+            steps = stages[name] = list(stages.get(origin, []))
+        else:
+            steps.append((instruction, rest))
+    return stages[target]
 
 
 class Stage:
@@ -81,6 +95,9 @@ class Builder:
             raise Problem(f"cannot read FROM {rest}")
         image = re.sub(r"\$\{(\w+)\}", lambda name: self.arguments[name.group(1)], match.group(1))
         stage = Stage(match.group(2) or str(len(self.stages)), f"{self.directory}/image{len(self.stages)}")
+        if earlier := next((one for one in self.stages if one.name == image), None):
+            shutil.copytree(earlier.root, stage.root, symlinks=True, dirs_exist_ok=True)
+            vars(stage).update(copy.deepcopy(vars(earlier)), name=stage.name, root=stage.root)
         self.stages.append(stage)
         say(f"stage {stage.name}: {image}")
         if image.startswith("swift:") and not self.is_passed_over:

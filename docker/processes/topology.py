@@ -7,9 +7,29 @@ import signal
 import socket
 import subprocess
 import time
+from typing import Any
 
 from .common import HERE, REPOSITORY, Problem, say
 from .yaml import parse_yaml
+
+
+def interpolated(text: str, variables: dict[str, str]) -> str:
+    """With the values for `${NAME}` and `${NAME:-default}`, from the inside out."""
+    innermost = re.compile(r"\$\{(\w+)(?::-([^${}]*))?\}")
+    while innermost.search(text):
+        text = innermost.sub(lambda found: variables.get(found[1]) or found[2] or "", text)
+    return text
+
+
+def read_compose(variables: dict[str, str]) -> dict[str, Any]:
+    """compose.yaml, with the variables of an `.env`."""
+    path = os.path.join(HERE, "compose.yaml")
+    with open(path) as file:
+        compose: dict[str, Any] = parse_yaml(file.read(), path)
+    known = {"COMPOSE_PROJECT_NAME": compose["name"]} | variables
+    for service in compose["services"].values():
+        service["environment"] = {name: interpolated(text, known) for name, text in service["environment"].items()}
+    return compose
 
 
 def seconds(text):
@@ -121,6 +141,9 @@ class Service:
         if bound != published:
             raise Problem(f"{path} binds {sorted(bound)}, compose.yaml publishes {sorted(published)}")
         text = re.sub(r"bind :", f"bind {self.address}:", self.topology.with_addresses(text, "server"))
+        # No name server runs here.
+        text = text.replace("resolvers engine init-addr none", "init-addr libc")
+        self.environment |= self.entry["environment"]
         own = f"{self.topology.directory}/haproxy.cfg"
         with open(own, "w") as file:
             file.write(text)
@@ -202,9 +225,7 @@ class Service:
 class Topology:
     def __init__(self, directory, image):
         self.directory, self.image = directory, image
-        path = os.path.join(HERE, "compose.yaml")
-        with open(path) as file:
-            compose = parse_yaml(file.read(), path)
+        compose = read_compose(dict(os.environ))
         self.volumes = set(compose.get("volumes") or {})
         self.secrets = {
             name: os.environ.get(entry["environment"]) or ("none" if name == "auth" else os.urandom(32).hex())
