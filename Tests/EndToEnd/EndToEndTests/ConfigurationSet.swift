@@ -51,7 +51,7 @@ final class ConfigurationSet {
             text = text.replacing("member\(number):7474", with: "127.0.0.1:\(7473 + number)")
                 .replacing("member\(number):7687 port 7474", with: "127.0.0.1:\(7690 + number) port \(7473 + number)")
         }
-        let ofEngine = ["resolvers engine", "nameserver dns", "hold valid"]
+        let ofEngine = ["resolvers engine", "nameserver dns", "    hold "]
         return text.split(separator: "\n", omittingEmptySubsequences: false)
             .filter { line in !ofEngine.contains { line.contains($0) } }
             .joined(separator: "\n")

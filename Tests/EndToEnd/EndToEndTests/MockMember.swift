@@ -145,7 +145,7 @@ final class MockMember: Sendable {
             }
             guard bytes.count >= end + (header("content-length").flatMap { Int($0) } ?? 0) else { continue }
             let words = lines.first?.split(separator: " ") ?? []
-            return words.count > 1 ? (String(words[1]), header("x-request-id") ?? "") : nil
+            return words.count > 1 ? (String(words[1].prefix { $0 != "?" }), header("x-request-id") ?? "") : nil
         }
     }
 }
