@@ -1,11 +1,12 @@
-# A backup of the cluster every night; the last seven are kept: kubectl apply -f deploy/kubernetes/backup.yaml
-#
-# To restore: docs/operating/backup.md.
+# A backup of all databases every night; the last seven are kept.
+# Made from deploy/helm/ by tools/generate/kubernetes. docs/operating/containers.md says how to use it.
 
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: martlet-backups
+  annotations:
+    helm.sh/resource-policy: keep
 spec:
   accessModes: [ReadWriteOnce]
   resources:
@@ -16,7 +17,7 @@ kind: CronJob
 metadata:
   name: martlet-backup
 spec:
-  schedule: 15 2 * * *
+  schedule: "15 2 * * *"
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
@@ -31,10 +32,17 @@ spec:
             runAsGroup: 10001
             runAsNonRoot: true
             fsGroup: 10001
+            fsGroupChangePolicy: OnRootMismatch
             seccompProfile: {type: RuntimeDefault}
+          # Variables of the services would look like settings.
+          enableServiceLinks: false
           containers:
             - name: backup
               image: martlet
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: {drop: [ALL]}
               args:
                 - backup
                 - --all-databases
@@ -44,10 +52,6 @@ spec:
                 - --from=ha://martlet-0.martlet-members,martlet-1.martlet-members,martlet-2.martlet-members
                 - --to=/backups/daily
                 - --secret-file=/secrets/cluster
-              securityContext:
-                allowPrivilegeEscalation: false
-                readOnlyRootFilesystem: true
-                capabilities: {drop: [ALL]}
               volumeMounts:
                 - {name: backups, mountPath: /backups}
                 - {name: secrets, mountPath: /secrets, readOnly: true}

@@ -1,36 +1,23 @@
-# A cluster of three:
-#
-#     openssl rand -hex 32 | kubectl create secret generic martlet --from-file=cluster=/dev/stdin      # once
-#     kubectl apply -f deploy/kubernetes/martlet.yaml
-#
-# Needs Kubernetes 1.28 or later, and the image of docker/Dockerfile under a name that the nodes can pull (image, below).
-# Clients within the namespace use http://martlet:7474 and neo4j://martlet:7687. Every member takes writes and passes them on to
-# the master. From outside: kubectl port-forward service/martlet 7474 7687. For a load balancer, give that service
-# `type: LoadBalancer`, and add the clients' `ipBlock` to the policy at the end, which keeps others out.
-#
-# A pod is ready while it is in touch with a master. So after the loss of a quorum, that service takes no new connections.
-# martlet-reads leads to every pod at all times: use it for reads that must go on then.
-#
-# Clients log in as neo4j. A key `auth` in the secret, neo4j/PASSWORD, gives the first password. Without it one member makes a
-# password, says so in its log, and has it in /data/graph.db.password.
-#
-# For more than three members apply a second StatefulSet: a copy with another name, with `ordinals: {start: 3}` in its spec, and
-# without MARTLET_HA_COORDINATOR.
+# A cluster of three.
+# Made from deploy/helm/ by tools/generate/kubernetes. docs/operating/containers.md says how to use it.
 
 apiVersion: v1
 kind: Service
 metadata:
   name: martlet
 spec:
+  type: ClusterIP
   selector: {app: martlet, part: member}
   ports:
     - {name: http, port: 7474, targetPort: http}
     - {name: bolt, port: 7687, targetPort: bolt}
 ---
+# Leads to every pod at all times, for reads that must go on without a quorum.
 apiVersion: v1
 kind: Service
 metadata:
   name: martlet-reads
+  labels: {app: martlet, part: reads}
 spec:
   publishNotReadyAddresses: true
   selector: {app: martlet, part: member}
@@ -38,7 +25,7 @@ spec:
     - {name: http, port: 7474, targetPort: http}
     - {name: bolt, port: 7687, targetPort: bolt}
 ---
-# Gives each member a name, from the start on.
+# Gives each pod a name, from the start on.
 apiVersion: v1
 kind: Service
 metadata:
@@ -54,23 +41,26 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: martlet
+  annotations:
+    martlet/fixed: mode=cluster coordinators=3 stableAddresses=false clusterDomain=cluster.local
+    martlet/members: "3"
 spec:
   replicas: 3
   serviceName: martlet-members
   # The first start waits for all coordinators.
   podManagementPolicy: Parallel
-  # Time for a member to count again before the next one is replaced.
+  # Time for the others to reach a new pod before the next one is replaced.
   minReadySeconds: 10
   selector:
     matchLabels: {app: martlet, part: member}
   template:
     metadata:
-      labels: {app: martlet, part: member}
+      labels:
+        app: martlet
+        part: member
     spec:
       # An orderly stop hands mastership over, and lets requests finish.
       terminationGracePeriodSeconds: 45
-      # Variables of the services would look like settings.
-      enableServiceLinks: false
       securityContext:
         runAsUser: 10001
         runAsGroup: 10001
@@ -78,6 +68,8 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      # Variables of the services would look like settings.
+      enableServiceLinks: false
       topologySpreadConstraints:
         # With one member in each of three zones, any quorum spans two of them, so ha.zone is not needed.
         - maxSkew: 1
@@ -93,11 +85,23 @@ spec:
       containers:
         - name: martlet
           image: martlet
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          args:
+            - sh
+            - -c
+            - case " $OFFLINE " in *" ${POD##*-} "*) exec sleep infinity ;; esac; exec martlet server console "$@"
+            - sh
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            # From a map, so that a change replaces no pod.
+            - name: OFFLINE
+              valueFrom: {configMapKeyRef: {name: martlet-offline, key: pods, optional: true}}
             # The full name stands in the pod's own /etc/hosts, so that it is known before the name server knows it.
             - name: MEMBERS
               value: martlet-members.$(NAMESPACE).svc.cluster.local
@@ -105,33 +109,35 @@ spec:
               value: HA
             - name: MARTLET_HA_SERVER_ID
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
-            - name: MARTLET_HA_PROTOCOL_VERSION
-              value: "6"
-            # Routing tables name the address that the driver has used. Remove this if all drivers reach the pods.
-            - name: MARTLET_DBMS_ROUTING_DEFAULT_ROUTER
-              value: SERVER
             - name: MARTLET_HA_SERVER
               value: $(POD).$(MEMBERS):6001
             - name: MARTLET_HA_COORDINATOR
-              value: $(POD).$(MEMBERS):5001
+              value: auto
             - name: MARTLET_HA_COORDINATORS
               value: martlet-0.$(MEMBERS):5001,martlet-1.$(MEMBERS):5001,martlet-2.$(MEMBERS):5001
+            # Routing tables name the address that the driver has used.
+            - name: MARTLET_DBMS_ROUTING_DEFAULT_ROUTER
+              value: SERVER
+            - name: MARTLET_INSTALLATION
+              value: martlet.$(NAMESPACE)
             - name: MARTLET_DBMS_SECURITY_AUTH_ENABLED
               value: "true"
-            - name: MARTLET_MARTLET_SECURITY_SECRET_FILE
+            - name: MARTLET_SECURITY_SECRET_FILE
               value: /secrets/cluster
             - name: NEO4J_AUTH
               valueFrom: {secretKeyRef: {name: martlet, key: auth, optional: true}}
             # Until services no longer send requests here.
-            - name: MARTLET_MARTLET_SHUTDOWN_DRAIN
+            - name: MARTLET_SHUTDOWN_DRAIN
               value: 5s
+            - name: MARTLET_HA_PROTOCOL_VERSION
+              value: "6"
           ports:
             - {name: http, containerPort: 7474}
+            - {name: https, containerPort: 7473}
             - {name: bolt, containerPort: 7687}
             - {name: backup, containerPort: 6362}
             - {name: replication, containerPort: 6001}
             - {name: coordinator, containerPort: 5001}
-          # After a crash, reading a long log takes time.
           startupProbe:
             httpGet: {path: /health, port: http}
             periodSeconds: 2
@@ -142,24 +148,23 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /hastatus/connected, port: http}
+            httpGet: {path: /hastatus/ready, port: http}
             # Longer than an election takes, also with slow disks.
             periodSeconds: 2
             failureThreshold: 4
           resources:
-            requests: {cpu: 500m, memory: 2Gi}
-            # The memory budget is half of this. Without a limit it would be half of the node.
-            limits: {memory: 2Gi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 2Gi
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: secrets, mountPath: /secrets, readOnly: true}
       volumes:
         - name: secrets
           secret: {secretName: martlet}
+  # Kubernetes keeps these claims when their pods go.
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -167,16 +172,6 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 20Gi}
----
-# Nodes are emptied one after the other.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: martlet
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: martlet, part: member}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -196,3 +191,13 @@ spec:
       ports:
         - {port: http}
         - {port: bolt}
+---
+# Nodes are emptied one after the other.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: martlet
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: martlet, part: member}
