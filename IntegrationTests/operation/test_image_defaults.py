@@ -2,6 +2,8 @@
 
 import contextlib
 import os
+import signal
+import ssl
 import subprocess
 
 import pytest
@@ -121,3 +123,82 @@ def test_a_store_of_neo4j_stops_the_start_with_the_command(root, name, file):
     make_store(root / "data/graph.db", "imported")
     found = settings(root)
     assert found["dbms.security.auth_enabled"] == "true" and "is not used" in found["warnings"]
+
+
+def test_neo4j_conf_may_be_a_directory(root):
+    directory = root / "config/neo4j.conf"
+    (directory / "..data").mkdir(parents=True)
+    files = {
+        "server.default_listen_address": "127.0.0.2\n",
+        "server.jvm.additional": "-Xa\n-Xb\n",
+        "server.logs.config": "x",
+    }
+    for key, text in files.items():
+        (directory / "..data" / key).write_text(text)
+        (directory / key).symlink_to(f"..data/{key}")
+    found = settings(root, NEO4J_CONF=f"{root}/config/")
+    assert found["org.neo4j.server.webserver.address"] == "127.0.0.2" and "unknown" not in found["warnings"]
+
+
+def test_a_variable_needs_no_doubled_prefix(root):
+    key, limit = "martlet.memory.budget", "martlet.security.role.app.query_memory"
+    found = settings(root, MARTLET_MEMORY_BUDGET="300M", MARTLET_SECURITY_ROLE_APP_QUERY_MEMORY="1M")
+    assert (found[key], found[limit], found["warnings"]) == ("300M", "1M", "")
+    assert settings(root, MARTLET_MEMORY_BUDGET="300M", MARTLET_MARTLET_MEMORY_BUDGET="400M")[key] == "400M"
+    assert "is not valid" in settings(root, MARTLET_MEMORY_BUDGET="much")["warnings"]
+
+
+def test_only_the_target_neo4j_stops_within_ten_seconds(root):
+    key, target = "martlet.shutdown.limit", {"MARTLET_IMAGE_TARGET": "neo4j"}
+    assert [settings(root)[key], settings(root, **target)[key]] == ["30s", "6s"]
+    assert settings(root, MARTLET_SHUTDOWN_LIMIT="1m", **target)[key] == "1m"
+
+
+def test_a_member_hosts_the_coordinator_at_its_host(root):
+    common = {"MARTLET_HA_COORDINATOR": "auto", "MARTLET_HA_COORDINATORS": "a:1,b:2,c:3"}
+    assert [settings(root, MARTLET_HA_SERVER=f"{host}:9", **common)["ha.coordinator"] for host in "bd"] == ["b:2", ""]
+
+
+def make_certificate(directory, name):
+    directory.mkdir(parents=True)
+    words = ["openssl", "req", "-x509", "-newkey", "ed25519", "-noenc", "-subj", f"/CN={name}"]
+    subprocess.run(
+        [*words, "-keyout", "private.key", "-out", "public.crt"], cwd=directory, check=True, capture_output=True
+    )
+    return (directory / "public.crt").read_text()
+
+
+def test_the_policies_of_neo4j_name_the_certificates(root):
+    certificates = [make_certificate(root / "ssl" / name, name) for name in ("bolt", "https")]
+    policies = {f"NEO4J_dbms_ssl_policy_{name}_enabled": "true" for name in ("bolt", "https")}
+    policies["NEO4J_dbms_ssl_policy_bolt_base__directory"] = "certificates/bolt"
+    shown = lambda port: ssl.get_server_certificate(("127.0.0.1", port))
+    with Image(root, OPEN | policies) as server:
+        assert [shown(server.bolt), shown(server.https)] == certificates and "unknown key" not in server.log()
+    with Image(root, OPEN | policies | {"NEO4J_server_https_enabled": "false"}) as server:
+        assert shown(server.bolt) == certificates[0]
+    (root / "ssl/bolt/private.key").unlink()
+    with Image(root, OPEN | policies) as server:
+        assert "dbms.ssl.policy.bolt.* is not in force" in server.log()
+    closed = settings(root, NEO4J_server_http_enabled="false", NEO4J_server_https_enabled="true")
+    assert closed["martlet.security.require_https"] == "true"
+
+
+def test_commands_in_the_container_find_the_running_server(root):
+    (root / "dev/shm").mkdir(parents=True)
+    with Image(root, OPEN) as server:
+        run = lambda *words: subprocess.run(
+            [PROGRAM, "server", *words], env=server.environment, capture_output=True, text=True
+        )
+        server.process.send_signal(signal.SIGQUIT)
+        assert run("health").stdout == "up\n"
+        assert "restart its container" in run("restart", "--config", server.file).stderr
+    assert server.process.returncode == 0
+
+
+def test_messages_name_what_to_change(root):
+    assert "auth_minimum_password_length" in refusal(root, NEO4J_AUTH="neo4j/test")
+    server = Image(root, OPEN | {"NEO4J_server_default__listen__address": "192.0.2.1"}).start()
+    assert server.process.wait(60) != 0 and "org.neo4j.server.webserver.address=192.0.2.1" in server.log()
+    words = [PROGRAM, "backup", "--full", "--from", f"single://127.0.0.1:{server.backup}", "--to", "-"]
+    assert b"--work-dir" in subprocess.run(words, env={"TMPDIR": str(root / "missing")}, capture_output=True).stderr

@@ -34,6 +34,7 @@ REMEDIES = {
     r"swift-api-digester": "use a Swift toolchain that has it",
     r"make soak|builds Martlet once more": "make soak",
     r"HAProxy": "install HAProxy; behind it, faults also need network namespaces",
+    r"kube-apiserver": "install helm, kubectl, kube-apiserver and etcd, or micromamba",
     r"actionlint": "install actionlint, or micromamba",
     r"namespace": NAMESPACES,
     r"control group|mount a file system": "run as root, outside a container or in a privileged one",
