@@ -19,7 +19,7 @@ stand, and which ones matter first.
 - Durations: `100ms`, `10s`, `2m`, `1h`, `7d`; a bare number is seconds. Sizes: bytes, or with `k`, `M`, `G` for powers of 1024.
 - Relative paths start at the directory of the configuration file, without a file at the working directory. For
   `conf/neo4j-server.properties` it is the directory above `conf`.
-- The environment variable of a key is `MARTLET_` and the key in capitals with `_` for `.`: `MARTLET_HA_SERVER_ID`.
+- The environment variable of a key is `MARTLET_` and the key in capitals with `_` for `.`: `MARTLET_HA_SERVER_ID`. For a key that begins with `martlet.`, that word is needed only once.
 - `<provider>` and `<role>` stand for a name. In such a variable it means a name that another setting has, or else the one in lower case.
   Neo4j's form keeps the case: `NEO4J_`, `_` for `.` and `__` for `_`.
 
