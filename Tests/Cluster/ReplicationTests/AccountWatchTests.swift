@@ -52,7 +52,9 @@ import Testing
     }
 
     /// Whether the slave is current after three seconds under a master, whose heartbeats end at some millisecond.
-    private mutating func isCurrentUnderMaster(heardUntil end: UInt64 = .max, version: UInt16 = 6, asksAt: UInt64? = nil)
+    private mutating func isCurrentUnderMaster(
+        heardUntil end: UInt64 = .max, version: UInt16 = 6, asksAt: UInt64? = nil
+    )
         -> Bool
     {
         slave = Self.watch(2)

@@ -156,7 +156,9 @@ package struct AccountWatch: Sendable {
             master?.heard = nil
             return
         }
-        if master?.id != seen.id || master?.epoch != seen.epoch { master = MasterRecord(id: seen.id, epoch: seen.epoch) }
+        if master?.id != seen.id || master?.epoch != seen.epoch {
+            master = MasterRecord(id: seen.id, epoch: seen.epoch)
+        }
         guard let record = master, !record.hasAsked else { return }
 
         // A process that has stood still may not have read the questions yet.
