@@ -145,7 +145,9 @@ def refuses_at_once(victim):
     read = victim.client().request("GET", "/db/data/node/0", headers={"X-HA-Tx": "1000000"})
     found = ["a read ignores its bookmark"] if read.status < 500 else []
     with neo4j.GraphDatabase.driver(f"bolt://{victim.address}:{proxied.BOLT_PORT}", telemetry_disabled=True) as driver:
-        with contextlib.suppress(neo4j.exceptions.Neo4jError), driver.session() as session:
+        # With bolt://, the driver has an exception of its own for NotALeader.
+        refusals = (neo4j.exceptions.Neo4jError, neo4j.exceptions.WriteServiceUnavailable)
+        with contextlib.suppress(*refusals), driver.session() as session:
             with session.begin_transaction() as transaction:
                 transaction.run("MATCH (h:Hot) SET h.count = h.count + 1").consume()
             found.append("it takes a write")
