@@ -264,9 +264,12 @@ def test_large_work_under_a_memory_limit_is_refused_or_spills_and_the_process_li
 
 def test_the_process_keeps_to_the_budget_and_gets_its_memory_back(output_of):
     script = """
-        import martlet
+        import ctypes, martlet
         def own():
             return next(int(line.split()[1]) >> 10 for line in open("/proc/self/status") if "RssAnon" in line)
+        # With huge pages, a few bytes that stay in the heap of a thread keep 2 MiB, and their number varies.
+        PR_SET_THP_DISABLE = 41
+        assert ctypes.CDLL(None).prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0) == 0
         before, peak = own(), 0
         with martlet.open("store", settings={"martlet.memory.budget": "256M"}) as db:
             for first in range(0, 1_000_000, 20_000):
