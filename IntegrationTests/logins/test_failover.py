@@ -9,7 +9,7 @@ from neo4j.auth_management import AuthManagers, ExpiringAuth
 
 
 def test_drivers_renew_their_logins_and_go_on(tmp_path, directory):
-    with identity.provider(token_seconds=3) as provider:
+    with identity.provider(token_seconds=4) as provider:
         provider.set_groups("grace", "publisher")
         settings = CHEAP | directory.settings() | provider.settings
         settings["dbms.security.authentication_providers"] = "native,ldap,oidc-firm"
@@ -17,9 +17,9 @@ def test_drivers_renew_their_logins_and_go_on(tmp_path, directory):
         tokens = []
 
         def next_token():
-            # Without a time of expiry, only the server's refusal makes the driver ask again.
+            # As in the manual. The driver would not renew a token with which a new connection is refused.
             tokens.append(provider.token("grace"))
-            return ExpiringAuth(neo4j.bearer_auth(tokens[-1]))
+            return ExpiringAuth(neo4j.bearer_auth(tokens[-1])).expires_in(1)
 
         with (
             Members(PROGRAM, str(tmp_path), settings, PASSWORD) as members,

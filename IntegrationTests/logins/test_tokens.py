@@ -11,6 +11,7 @@ import pytest
 from conftest import COUNT, WHO, audit_lines, bearer, code_of, driver_of, make_user, refusal_to_start, rows
 from harness import Connection, until
 from issuer import ALGORITHMS, encoded, make_key
+from neo4j.auth_management import AuthManagers, ExpiringAuth
 
 pytestmark = pytest.mark.filterwarnings("ignore::joserfc.errors.SecurityWarning")
 OWN = "martlet.security.oidc.own."
@@ -181,6 +182,18 @@ def test_a_token_ends_within_a_connection_but_lets_a_transaction_finish(start, i
         with pytest.raises(neo4j.exceptions.TokenExpired):
             session.run(COUNT).consume()
     assert server.connect().rows("MATCH (n:Late) RETURN count(n)") == [[2]]
+
+
+def test_a_driver_renews_a_token_that_ends_within_its_connection(start, issuer):
+    tokens = []
+
+    def next_token():
+        # Without a time of expiry, only the server's refusal makes the driver ask again.
+        tokens.append(issuer.token(groups=["reader"], exp=time.time() + (600 if tokens else 3)))
+        return ExpiringAuth(neo4j.bearer_auth(tokens[-1]))
+
+    with driver_of(start(issuer.settings()), AuthManagers.bearer(next_token)) as driver:
+        until("the token is renewed", lambda: driver.execute_query(COUNT) and len(tokens) == 2)
 
 
 def test_without_native_no_account_logs_in(start, issuer):
