@@ -36,7 +36,7 @@ final class Lifeline: Watchdog.Peers {
     }
 
     private func makeNetwork() -> (network: TCPNetwork, loop: MemberLoop) {
-        let loop = MemberLoop.take()
+        let loop = MemberLoop.take(named: "martlet-inquiry")
         // The others tell their connections apart by this. They answer over the same one, and never dial it.
         let name = "watchdog-of-member-\(member.id.rawValue).invalid:1"
         let network = TCPNetwork(ownAddress: name, options: options, security: security, group: loop.loop)

@@ -10,6 +10,7 @@ final class MemberLoop: MemberThread, @unchecked Sendable {
     // Safety: the variables are used on `loop` only.
 
     let loop: any EventLoop
+    private let name: String
     private let thread: DedicatedThread
     private var alarm: Scheduled<Void>?
     /// The time of work since the loop last had to look at its sockets.
@@ -22,14 +23,19 @@ final class MemberLoop: MemberThread, @unchecked Sendable {
     /// Those of members that have stopped. A loop is never shut down, because a late callback of its network may still need it.
     private static let spare = Mutex<[MemberLoop]>([])
 
-    static func take() -> MemberLoop { spare.withLock { $0.popLast() } ?? MemberLoop() }
+    /// - Parameter name: of its thread.
+    static func take(named name: String = "martlet-member") -> MemberLoop {
+        let used = spare.withLock { loops in loops.lastIndex { $0.name == name }.map { loops.remove(at: $0) } }
+        return used ?? MemberLoop(name: name)
+    }
 
     /// Call it once the member and its network are closed.
     func giveBack() { Self.spare.withLock { $0.append(self) } }
 
-    private init() {
+    private init(name: String) {
+        self.name = name
         let started = Monitor<(any EventLoop)?>(nil)
-        thread = DedicatedThread(name: "martlet-member") {
+        thread = DedicatedThread(name: name) {
             MultiThreadedEventLoopGroup.withCurrentThreadAsEventLoop { loop in started.change { $0 = loop } }
         }
         guard let made = started.wait({ $0 }) else { preconditionFailure("a thread without its event loop") }
