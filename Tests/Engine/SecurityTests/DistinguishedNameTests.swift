@@ -10,7 +10,8 @@ import Testing
         (#"cn=\C3\84rzte,dc=org"#, "cn=a\u{308}rzte,dc=org"),
     ])
     func spellingsOfOneNameAreEqual(one: String, other: String) throws {
-        #expect(try #require(DistinguishedName(one)) == DistinguishedName(other))
+        let name = try #require(DistinguishedName(one))
+        #expect(name == DistinguishedName(other))
     }
 
     @Test(arguments: [
