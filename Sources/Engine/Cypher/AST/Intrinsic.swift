@@ -10,6 +10,8 @@ package enum Intrinsic: String {
     case isNormalized = "is normalized"
     /// Whether no node occurs twice in a path. Among the conditions of a pattern it has no argument, and means that path.
     case isAcyclic = "is acyclic"
+    /// The values that name the same entity as an element id. Not the parser writes it, but the engine.
+    case spellings = "spellings of id"
 
     // The nodes of ``SharedOperand``. No plan has them.
     case comparisonChain = "comparison chain"

@@ -48,7 +48,7 @@ enum Literals {
         return value
     }
 
-    /// The text of a string with its escapes resolved.
+    /// The text of a string with its escapes resolved. A backslash that begins none stays, as in `\d+` or `C:\Users`.
     static func string(_ token: Token, _ source: [UInt8]) throws(GraphError) -> String {
         let inner = source[(token.start + 1)..<(token.end - 1)]
         guard inner.contains(UInt8(ascii: "\\")) else { return String(decoding: inner, as: UTF8.self) }
@@ -72,24 +72,26 @@ enum Literals {
             case UInt8(ascii: "f"): content.append(12)
             case UInt8(ascii: "\\"), UInt8(ascii: "'"), UInt8(ascii: "\""), UInt8(ascii: "/"), UInt8(ascii: "`"):
                 content.append(escape)
-            case UInt8(ascii: "u"), UInt8(ascii: "U"):
+            case UInt8(ascii: "u"),
+                UInt8(ascii: "U")
+            where inner[index...].prefix(longEscapeDigitCount).count(where: isHexDigit) == longEscapeDigitCount:
                 content.append(contentsOf: try unicode(escape, &index, inner.endIndex, source))
-            default:
-                throw .syntax(
-                    "unknown escape \\\(Character(Unicode.Scalar(escape))) in a string: \\\\ is one backslash",
-                    at: index - 2,
-                    in: source)
+            default: content += [byte, escape]
             }
         }
         return String(decoding: content, as: UTF8.self)
     }
+
+    private static let longEscapeDigitCount: Int = 8
+
+    private static func isHexDigit(_ byte: UInt8) -> Bool { Character(Unicode.Scalar(byte)).isHexDigit }
 
     private static func unicode(
         _ kind: UInt8, _ index: inout Int, _ end: Int, _ source: [UInt8]
     ) throws(GraphError) -> [UInt8] {
         func hex(_ count: Int) throws(GraphError) -> UInt32 {
             guard index + count <= end,
-                source[index..<index + count].allSatisfy({ Character(Unicode.Scalar($0)).isHexDigit }),
+                source[index..<index + count].allSatisfy(isHexDigit),
                 let value = UInt32(String(decoding: source[index..<index + count], as: UTF8.self), radix: 16)
             else {
                 throw .syntax(
@@ -98,7 +100,7 @@ enum Literals {
             index += count
             return value
         }
-        var code = try hex(kind == UInt8(ascii: "U") ? 8 : 4)
+        var code = try hex(kind == UInt8(ascii: "U") ? longEscapeDigitCount : 4)
         if (0xD800..<0xDC00).contains(code), index + 1 < end, source[index] == UInt8(ascii: "\\"),
             source[index + 1] == UInt8(ascii: "u")
         {

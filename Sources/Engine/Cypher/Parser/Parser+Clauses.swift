@@ -322,8 +322,11 @@ extension Parser {
         if accept(.as) {
             return .init(expression: item, name: try alias("an alias"), hasAlias: true)
         }
-        if case .variable(let name) = item.kind, source[start] != UInt8(ascii: "(") {
-            return .init(expression: item, name: name, hasAlias: false)
+        if case .variable(let name) = item.kind {
+            // In the statement's result, `(n)` and `+n` are named as they are written.
+            let isBare =
+                source[start] != UInt8(ascii: "(") && (source[start] != UInt8(ascii: "+") || dialect == .cypher18)
+            if isBare || needsAlias || depth > 0 { return .init(expression: item, name: name, hasAlias: false) }
         }
         if needsAlias, item.projectedVariable == nil {
             throw fail("an expression in WITH needs a name: add AS name", at: start)

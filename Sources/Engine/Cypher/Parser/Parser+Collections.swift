@@ -16,7 +16,7 @@ extension Parser {
     }
 
     mutating func bracketed(_ offset: Int) throws(GraphError) -> Expression {
-        if isBinding(1) { return try listComprehension(offset) }
+        if isBinding(1), let comprehension = try listComprehension(offset) { return comprehension }
         let mayBePattern = isNext(.openParenthesis, 1) || isName(1) && (isNext(.equal, 2) || dialect == .cypher18)
         if mayBePattern, let pattern = try patternComprehension(offset) { return pattern }
         position += 1
@@ -26,12 +26,19 @@ extension Parser {
         return try bounded(.list(elements), at: offset)
     }
 
-    /// `[x IN list WHERE predicate | result]`.
-    private mutating func listComprehension(_ offset: Int) throws(GraphError) -> Expression {
+    /// `[x IN list WHERE predicate | result]`; nil for an ordinary list, such as `[x IN list, 3]`.
+    private mutating func listComprehension(_ offset: Int) throws(GraphError) -> Expression? {
+        let start = position
+        if noComprehensionAt.contains(start) { return nil }
         position += 1
         let variable = try name("a variable")
         try expect(.in)
         let list = try expressionBeforeBar()
+        if isNext(.comma) {
+            noComprehensionAt.insert(start)
+            position = start
+            return nil
+        }
         let predicate = accept(.where) ? try expressionBeforeBar() : nil
         let result = accept(.bar) ? try expression() : nil
         try expect(.closeBracket)

@@ -35,7 +35,13 @@ extension Parser {
         if accept(.yield) {
             yields = try self.yields()
             if isNext(.order) || isNext(.skip) || isNext(.offset) || isNext(.limit) {
-                let part = try ordered(isDistinct: false, includesAll: true, items: [])
+                let written = try ordered(isDistinct: false, includesAll: true, items: [])
+                let order = try written.order.map { key throws(GraphError) in
+                    key.with(try key.expression.reading(isFirst ? yields ?? [] : []))
+                }
+                let part = Projection(
+                    isDistinct: false, includesAll: true, items: [], order: order, skip: written.skip,
+                    limit: written.limit)
                 clauses.append(Clause(kind: .with(part), offset: offset))
             }
         }
@@ -43,7 +49,10 @@ extension Parser {
             name: table ?? words[0], arguments: arguments, yields: yields, offset: offset, command: words)
         clauses.insert(Clause(kind: .call(call), offset: offset), at: 0)
         let filterOffset = current.start
-        if accept(.where) { clauses.append(Clause(kind: .filter(try expression()), offset: filterOffset)) }
+        if accept(.where) {
+            let condition = try expression().reading(isFirst ? yields ?? [] : [])
+            clauses.append(Clause(kind: .filter(condition), offset: filterOffset))
+        }
         return clauses
     }
 
@@ -91,5 +100,23 @@ extension Parser {
         let others = clauses.dropFirst()
         guard others.allSatisfy({ if case .filter = $0.kind { true } else { false } }) else { return nil }
         return Clause(kind: .return(.all.inYieldOrder), offset: call.offset)
+    }
+}
+
+extension Expression {
+    /// The same with the new name of each column that the YIELD of a command has renamed. Its WHERE and ORDER BY know both.
+    fileprivate func reading(_ yields: [ProcedureCall.Yield]) throws(GraphError) -> Expression {
+        let taken = Set(yields.map(\.variable))
+        let renamed = yields.filter { !taken.contains($0.field) }
+        if renamed.isEmpty { return self }
+        switch kind {
+        case .variable(let name):
+            return renamed.first { $0.field == name }.map { Expression(.variable($0.variable), at: offset) } ?? self
+        case .listComprehension(let own, _, _, _), .quantifier(_, let own, _, _):
+            if renamed.contains(where: { $0.field == own || $0.variable == own }) { return self }
+        case .reduce, .subquery, .patternComprehension: return self
+        default: break
+        }
+        return try mappingChildren { child throws(GraphError) in try child.reading(yields) }
     }
 }

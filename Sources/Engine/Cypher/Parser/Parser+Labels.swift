@@ -46,13 +46,31 @@ extension Parser {
 
     private mutating func alternatives(_ takesBar: Bool) throws(GraphError) -> LabelExpression {
         var parts = [try conjunction()]
-        while takesBar, isNext(.bar), beginsLabel(1) || isNext(.colon, 1) {
+        while isNext(.bar), beginsLabel(1) || isNext(.colon, 1), takesBar || isBeforeAnotherBar() {
             position += 1
             // An older form of types: `:A|:B`.
             _ = accept(.colon)
             parts.append(try conjunction())
         }
         return parts.count == 1 ? parts[0] : .or(parts)
+    }
+
+    /// Whether the next `|` is followed by one that can begin the result, as in `[x IN list WHERE x:A|B | x.name]`.
+    private func isBeforeAnotherBar() -> Bool {
+        guard isBeforeBar else { return false }
+        var level = 0
+        for token in tokens[(position + 1)...] {
+            switch token.kind {
+            case .openParenthesis, .openBracket, .openBrace: level += 1
+            case .closeParenthesis, .closeBracket, .closeBrace: level -= 1
+            case .bar where level == 0: return true
+            // Other labels begin, to which a later bar belongs.
+            case .colon where level == 0: return false
+            default: break
+            }
+            if level < 0 { return false }
+        }
+        return false
     }
 
     private mutating func conjunction() throws(GraphError) -> LabelExpression {

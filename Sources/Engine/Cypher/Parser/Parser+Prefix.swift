@@ -8,7 +8,7 @@ extension Parser {
     /// statement is planned and run: they are read, and the engine chooses for itself.
     mutating func prefix() throws(GraphError) {
         let hasVersion = isNext(.float, 1) || isNext(.integer, 1)
-        guard isNext(.cypher), hasVersion || isOption(1) else { return }
+        guard isNext(.cypher), hasVersion || isNext(.word, 1) else { return }
         position += 1
         if hasVersion {
             let version = text(current)

@@ -95,7 +95,8 @@ extension Parser {
         }
         guard Intrinsic(rawValue: name.lowercased()) == nil else { throw fail("Unknown function '\(name)'") }
         position += count + 1
-        return name.lowercased()
+        let lowered = name.lowercased()
+        return FunctionSynonyms.cypherNames[lowered] ?? lowered
     }
 
     /// Whether `all(x IN list WHERE …)` comes next. In `count(ALL (x IN list))` the word is the opposite of DISTINCT.
