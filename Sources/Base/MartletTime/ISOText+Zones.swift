@@ -7,7 +7,8 @@ extension ISOText {
     /// - Throws: `.argumentError` when the text has another form.
     package static func parse(_ text: String, _ sort: Temporal.Sort, _ zone: Zone = .utc) throws(GraphError) -> Temporal
     {
-        var parser = ISOText(text)
+        var parser = ISOText(sort == .duration ? text.uppercased() : text)
+        if sort == .time || sort == .localTime { _ = parser.take("T") }
         var result: Temporal?
         switch sort {
         case .date: result = parser.date().map { .date(days: $0) }

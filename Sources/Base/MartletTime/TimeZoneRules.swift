@@ -25,6 +25,8 @@ package final class TimeZoneRules: Sendable {
         "Europe/Monaco": "Europe/Paris", "Atlantic/Reykjavik": "Africa/Abidjan",
     ]
 
+    private static let directory: String = "/usr/share/zoneinfo"
+
     /// The zones that have been read. There are about 600 in all.
     private static let known = BriefMutex<[String: TimeZoneRules]>([:])
 
@@ -36,10 +38,26 @@ package final class TimeZoneRules: Sendable {
         let bytes: [UInt8]
         // Without a file there is no such zone.
         do throws(FileError) {
-            bytes = try POSIXFileSystem().readAll("/usr/share/zoneinfo/" + (merged[name] ?? name))
+            bytes = try POSIXFileSystem().readAll(directory + "/" + (merged[name] ?? name))
         } catch { return nil }
         guard let rules = TimeZoneRules(name, bytes) else { return nil }
         known.withLock { $0[name] = rules }
+        return rules
+    }
+
+    /// The zone has its name as the database spells it.
+    static func findIgnoringCase(_ name: String) -> TimeZoneRules? {
+        let lowered = name.lowercased()
+        if let rules = known.withLock({ $0[lowered] }) ?? TimeZoneRules(builtIn: name.uppercased()) { return rules }
+        guard isName(lowered) else { return nil }
+        var spelt: [String] = []
+        for part in lowered.split(separator: "/", omittingEmptySubsequences: false) {
+            let entries = try? POSIXFileSystem().list(([directory] + spelt).joined(separator: "/"))
+            guard let entry = entries?.first(where: { $0.lowercased() == part }) else { return nil }
+            spelt.append(entry)
+        }
+        guard let rules = find(spelt.joined(separator: "/")) else { return nil }
+        known.withLock { $0[lowered] = rules }
         return rules
     }
 

@@ -21,7 +21,8 @@ package enum Zone: Sendable {
             self = .offset(offset)
             return
         }
-        guard let rules = TimeZoneRules.find(text.replacing(" ", with: "_")) else {
+        let name = text.replacing(" ", with: "_")
+        guard let rules = TimeZoneRules.find(name) ?? TimeZoneRules.findIgnoringCase(name) else {
             throw GraphError(
                 .argumentError,
                 "the time zone '\(text)' is neither an offset like +01:00, at most 18 hours, nor a name like Europe/Berlin"

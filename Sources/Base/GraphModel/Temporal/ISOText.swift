@@ -148,18 +148,27 @@ package struct ISOText {
         return parts.duration(isNegative ? -1 : 1)
     }
 
+    /// `0001-02-03T04:05:06` or `00010203T040506`, the date alone, or `T04:05:06`.
     private mutating func dateLikeDuration(_ parts: inout DurationParts) -> Bool {
-        let start = rest
-        if let years = digits(4), take("-"), let months = digits(2), months <= 12, take("-"), let days = digits(2),
-            days <= 31, take("T"), let time = time()
-        {
-            parts.months = Int128(years) * 12 + Int128(months)
-            parts.days = Int128(days)
-            parts.nanoseconds = Int128(time)
-            return true
+        var text = self
+        var found = DurationParts()
+        let hasDate = rest.first != UInt8(ascii: "T")
+        if hasDate {
+            guard let years = text.digits(4) else { return false }
+            let isExtended = text.take("-")
+            guard let months = text.digits(2), months <= 12, text.take("-") == isExtended else { return false }
+            guard let days = text.digits(2), days <= 31 else { return false }
+            found.months = Int128(years) * 12 + Int128(months)
+            found.days = Int128(days)
         }
-        rest = start
-        return false
+        if text.take("T") {
+            // Digits alone have more likely lost their unit.
+            guard hasDate || rest.contains(UInt8(ascii: ":")), let time = text.time() else { return false }
+            found.nanoseconds = Int128(time)
+        }
+        guard text.rest.isEmpty else { return false }
+        (rest, parts) = (text.rest, found)
+        return true
     }
 
     private mutating func unitDuration(_ parts: inout DurationParts) -> Bool {
