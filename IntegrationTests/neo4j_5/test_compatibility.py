@@ -50,7 +50,9 @@ def test_element_ids_are_the_same_everywhere(shop, driver):
         shop.connect().ask(QUERY, {"statement": statement, "parameters": {"a": a, "r": r}})[1]
     )["data"]["values"]
     assert [entity["elementId"] for entity in find(*named)[0]] == named
-    assert find(*reversed(named)) == find(named[0].split(":")[2], named[1]) == []
+    assert find(*reversed(named)) == []
+    # As an application has stored it before the form was changed.
+    assert find(named[0].split(":")[2], named[1]) == find(*named)
 
 
 def test_errors_have_the_statuses_of_neo4j(shop):

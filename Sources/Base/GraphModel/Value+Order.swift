@@ -85,16 +85,20 @@ extension Value: Hashable {
             return three(a.elements.count, b.elements.count)
         case (.map(let a), .map(let b)):
             if a === b { return 0 }
+            // By their sizes, then by all keys, and then by the values.
+            if a.entries.count != b.entries.count { return three(a.entries.count, b.entries.count) }
             if let result = a.orderWithSameKeys(b, by: unit) { return result }
             let x = a.entries.sorted { unit.order($0.key, $1.key) < 0 }
             let y = b.entries.sorted { unit.order($0.key, $1.key) < 0 }
             for (p, q) in zip(x, y) {
                 let byKey = unit.order(p.key, q.key)
                 if byKey != 0 { return byKey }
+            }
+            for (p, q) in zip(x, y) {
                 let byValue = p.value.order(q.value, by: unit)
                 if byValue != 0 { return byValue }
             }
-            return three(x.count, y.count)
+            return 0
         case (.node(let a), .node(let b)): return three(a, b)
         case (.relationship(let a), .relationship(let b)): return three(a, b)
         case (.path(let a), .path(let b)):

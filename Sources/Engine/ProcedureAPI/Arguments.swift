@@ -36,7 +36,7 @@ package struct Arguments {
     }
 
     package func integer(_ index: Int) throws(GraphError) -> Int64 {
-        guard case .integer(let number) = values[index] else { throw wrong(index, "an integer", values[index]) }
+        guard let number = values[index].coercedInteger else { throw wrong(index, "an integer", values[index]) }
         return number
     }
 

@@ -24,6 +24,8 @@ public final class QueryEngine: Sendable {
         public var mergesRows = true
         package var disabledRules: Set<PlanRule> = []
         package var extensions = ExtensionCatalog.empty
+        /// See ``ServerOperations/answersAsNeo4j``.
+        package var answersAsNeo4j: Bool = false
         /// Whether rules are counted and verified for all plans, as they are for EXPLAIN.
         package var tracesRules = checksInvariants
         package var costModel: any CostModel = StandardCostModel()

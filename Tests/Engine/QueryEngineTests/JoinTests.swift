@@ -71,11 +71,11 @@ import Testing
         #expect(answer.lines == ["85"] && hitCounts.reduce(0, +) < 10_000, "\(hitCounts)")
     }
 
-    @Test(arguments: ["b.k / 2 IN a.k", "1 / (b.k - 7) > a.k", "b.k + 0 > 1 / (a.k - 500)"])
+    @Test(arguments: ["b.k / 2 IN [1 / (a.k - 500)]", "1 / (b.k - 7) > a.k", "b.k + 0 > 1 / (a.k - 500)"])
     func anErrorInAJoinIsReported(condition: String) throws {
         let query = "MATCH (a:P) WITH a SKIP 0 MATCH (b:P) WHERE \(condition) RETURN count(*)"
         let message = try #require(try WholeGraphTests.makeGraph().error(query)).message
-        #expect(message.contains("IN needs a list") || message.contains("zero"), "\(message)")
+        #expect(message.contains("zero"), "\(message)")
     }
 
     @Test(arguments: [

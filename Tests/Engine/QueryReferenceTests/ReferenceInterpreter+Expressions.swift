@@ -152,7 +152,7 @@ extension ReferenceInterpreter {
                 case .null: return nil
                 case .list(let list):
                     return ReferenceValues.any(list.elements.map { ReferenceValues.equal(wanted, $0) })
-                case let other: throw ReferenceFailure("IN \(other.kindName)")
+                case let single: return ReferenceValues.equal(wanted, single)
                 }
             }
         case .stringMatch(let match, let left, let right):
@@ -329,6 +329,9 @@ extension ReferenceInterpreter {
             func place(_ index: Int64) -> Int64 { index < 0 ? index + Int64(list.elements.count) : index }
             let wanted = list.elements.indices.filter { Int64($0) >= place(from) && Int64($0) < place(to) }
             return .list(wanted.map { list.elements[$0] })
+        case (_, .float(let from), _) where from.magnitude < 1e18: return try slice(list, .integer(Int64(from)), to)
+        case (_, _, .float(let to)) where to.magnitude < 1e18: return try slice(list, from, .integer(Int64(to)))
+        case (_, .integer, .integer): return try slice(.list([list]), from, to)
         default: throw ReferenceFailure("\(list.kindName)[..]")
         }
     }

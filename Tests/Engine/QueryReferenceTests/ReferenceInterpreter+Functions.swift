@@ -51,6 +51,7 @@ extension ReferenceInterpreter {
 
     private func range(_ arguments: [Value]) throws -> [Value] {
         let numbers = try arguments.map { value -> Int64 in
+            if case .float(let number) = value, number.magnitude < 1e18 { return Int64(number) }
             guard case .integer(let number) = value else { throw ReferenceFailure("range of \(value.kindName)") }
             return number
         }
@@ -115,9 +116,11 @@ extension ReferenceInterpreter {
             return .string(String(arguments.count > 2 ? rest.prefix(try count(2)) : rest))
         case "replace":
             let (old, new) = (try other(1), try other(2))
-            return old.isEmpty ? .string(source) : .string(source.text.replacing(old, with: new))
+            if old.isEmpty { return .string(new + characters.map { String($0) + new }.joined()) }
+            return .string(source.text.replacing(old, with: new))
         case "split":
             let separator = try other(1)
+            if characters.isEmpty { return .list([.string("")]) }
             if separator.isEmpty { return .list(characters.map { .string(String($0)) }) }
             return .list(
                 source.text.split(separator: separator, omittingEmptySubsequences: false).map { .string(String($0)) })

@@ -101,7 +101,8 @@ enum ReferenceValues {
         case (.list(let x), .list(let y)): return sortOrder(x.elements, y.elements)
         case (.map(let x), .map(let y)):
             func flat(_ map: MapValue) -> [Value] {
-                map.entries.sorted { $0.key < $1.key }.flatMap { [.string($0.key), $0.value] }
+                let entries = map.entries.sorted { $0.key < $1.key }
+                return [.integer(Int64(entries.count))] + entries.map { .string($0.key) } + entries.map(\.value)
             }
             return sortOrder(flat(x), flat(y))
         case (.path(let x), .path(let y)):

@@ -1,9 +1,9 @@
 internal import GraphModel
 internal import MartletText
-internal import ProcedureAPI
+package import ProcedureAPI
 
 /// `apoc.text.*` with regular expressions.
-enum RegexFunctions {
+package enum RegexFunctions {
     static let all: [UserFunction] = [
         replace, replace.named("apoc.text.regreplace"),
         UserFunction(
@@ -36,7 +36,7 @@ enum RegexFunctions {
         },
     ]
 
-    private static let replace =
+    package static let replace: UserFunction =
         UserFunction(
             "apoc.text.replace", [.string("text"), .string("regex"), .string("replacement")], .string,
             "A string with the matches of a regular expression replaced; `$1` is a group."

@@ -122,7 +122,8 @@ final class Binder {
     private func bind(returned written: Projection, at offset: Int) throws(GraphError) -> BoundProjection {
         var projection = written
         if context.dialect == .cypher9, !written.keepsYieldOrder {
-            projection = written.expandingStar(names, without: importsOfWhole ?? imports, at: offset)
+            if context.options.answersAsNeo4j { projection = written.namingVariablesInParentheses }
+            projection = projection.expandingStar(names, without: importsOfWhole ?? imports, at: offset)
         }
         // A column of several branches is a variable of its own, even if the first branch only passes it on.
         return try BoundProjection(

@@ -94,6 +94,20 @@ extension Projection.Item {
 }
 
 extension Projection {
+    /// The same with the column `n` for `(n)`.
+    var namingVariablesInParentheses: Projection {
+        let named = items.map { item in
+            guard !item.hasAlias, item.name.hasPrefix("("), case .variable(let name) = item.expression.kind else {
+                return item
+            }
+            return Item(expression: item.expression, name: name, hasAlias: false)
+        }
+        var result = Projection(
+            isDistinct: isDistinct, includesAll: includesAll, items: named, order: order, skip: skip, limit: limit)
+        result.followsGrouping = followsGrouping
+        return result
+    }
+
     /// The same with items in place of `*`: the variables sorted by name, as in Neo4j, and then the written items.
     /// It stays as it is where `*` stands for nothing.
     func expandingStar(_ names: Binder.Names, without imports: Binder.Names, at offset: Int) -> Projection {

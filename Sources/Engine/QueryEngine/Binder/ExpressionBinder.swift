@@ -44,7 +44,7 @@ struct ExpressionBinder {
         let declaring = try bind(declaring: expression.kind).map { Expression($0, at: expression.offset) }
         let bound = if let declaring { declaring } else { try expression.mappingOperands(bind) }
         try TypeChecker(context).checkOperands(of: bound)
-        if bound.isSubject { context.needsLowering = true }
+        if bound.isSubject || bound.isElementID { context.needsLowering = true }
         return bound
     }
 

@@ -105,8 +105,7 @@ extension Expression {
         case .function: entityKind(in: scope) == nil
         case .and, .or, .xor, .not: children.contains { !$0.isBoolean || $0.mayFail(in: scope) }
         case .stringMatch(.regularExpression, let text, let pattern): !pattern.isConstant || text.mayFail(in: scope)
-        case .compare, .stringMatch, .isNull, .list: children.contains { $0.mayFail(in: scope) }
-        case .in(_, let list): !list.isList(in: scope) || children.contains { $0.mayFail(in: scope) }
+        case .compare, .stringMatch, .isNull, .list, .in: children.contains { $0.mayFail(in: scope) }
         default: true
         }
     }
@@ -117,16 +116,6 @@ extension Expression {
     private var isBoolean: Bool {
         switch kind {
         case .literal(.boolean), .and, .or, .xor, .not, .compare, .stringMatch, .isNull, .in, .hasLabels: true
-        default: false
-        }
-    }
-
-    /// A parameter counts: if it is no list, the query fails for every row.
-    private func isList(in scope: Scope) -> Bool {
-        switch kind {
-        case .list, .parameter: true
-        case .variable(let name):
-            scope.find(name).map { $0.types == .list || $0.entities != nil || $0.size != nil } ?? false
         default: false
         }
     }

@@ -5,7 +5,8 @@ internal import Security
 /// Refuses bound expressions that would fail with any graph and any parameters, unless an operand is null.
 ///
 /// The rule for each operator must allow every type that the operator takes at run time. Otherwise a statement would work
-/// while a type is unknown, and be refused once it is known; `TypeCheckTests` looks for that.
+/// while a type is unknown, and be refused once it is known; `TypeCheckTests` looks for that. Coercions are allowed only for
+/// variables: a float or a single value that is written or computed in the place of an integer or a list is more likely a slip.
 struct TypeChecker {
     private let context: PlanContext
     private let inference: TypeInference
@@ -38,9 +39,11 @@ struct TypeChecker {
         case .hasLabels(let entity, _): try require(entity, [.node, .relationship], "only nodes have labels")
         case .subscripted(let container, let index): try checkSubscript(container, index)
         case .slice(let list, let from, let to):
-            try require(list, .list, "[..] reads from lists")
-            for case let bound? in [from, to] { try require(bound, .integer, "[..] takes whole numbers") }
-        case .in(_, let list): try require(list, .list, "IN needs a list on its right")
+            if !list.isVariable { try require(list, .list, "[..] reads from lists") }
+            for case let bound? in [from, to] {
+                try require(bound, bound.isVariable ? .number : .integer, "[..] takes whole numbers")
+            }
+        case .in(_, let list) where !list.isVariable: try require(list, .list, "IN needs a list on its right")
         case .quantifier(_, _, let list, let predicate):
             try requireElements(list)
             try requireCondition(predicate)
@@ -75,8 +78,9 @@ struct TypeChecker {
     }
 
     private func checkSubscript(_ container: Expression, _ index: Expression) throws(GraphError) {
-        try require(
-            container, [.list, .map, .node, .relationship, .path], "[ ] reads from lists and maps", code: .typeError)
+        var containers: TypeSet = [.list, .map, .node, .relationship, .path]
+        if container.isVariable { containers.formUnion([.temporal, .point]) }
+        try require(container, containers, "[ ] reads from lists and maps", code: .typeError)
         switch inference.types(of: container) {
         case .list: try require(index, .integer, "a list is read by whole numbers", code: .typeError)
         case .map: try require(index, .string, "a map is read by strings", code: .typeError)
@@ -89,6 +93,12 @@ struct TypeChecker {
         guard let function = context.function(named: name), function.counts.contains(arguments.count) else { return }
         for (index, argument) in arguments.enumerated() {
             var accepted = function.types(ofArgument: index)
+            if argument.isVariable {
+                if accepted == .integer { accepted = .number }
+                if name == "tail" { accepted = .any }
+            } else if name == "range", context.dialect == .cypher9 {
+                try require(argument, TypeSet.any.subtracting(.float), "range() takes integers", code: .argumentError)
+            }
             // As in Neo4j, an entity passes for a map until the function runs. It has no length, though.
             if accepted.contains(.map), !accepted.contains(.path) { accepted.formUnion([.node, .relationship]) }
             let found = inference.variableTypes(of: argument)

@@ -1,4 +1,5 @@
 internal import GraphModel
+internal import ProcedureAPI
 internal import Storage
 
 /// Finds nodes with a label, or relationships of a type, by an index, for each row.
@@ -166,10 +167,10 @@ private final class IndexSeekOperator: BatchingOperator {
         switch probe {
         case .equal: return true
         case .list(let list):
-            guard case .list(let values) = try list(frame, row) else { return true }
+            guard let values = try list(frame, row).coercedElements else { return true }
             seen.removeAll()
             found.removeAll(keepingCapacity: true)
-            for value in values.elements {
+            for value in values {
                 let start = found.count
                 if leading.isEmpty {
                     try frame.transaction.seek(index, equals: value, into: &found)

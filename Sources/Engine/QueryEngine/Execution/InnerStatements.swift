@@ -18,7 +18,7 @@ struct InnerStatements {
 
     mutating func plan(
         _ statement: ComposedStatement, over transaction: Transaction, _ running: RunningQueries,
-        _ extensions: ExtensionCatalog
+        _ extensions: ExtensionCatalog, _ operations: ServerOperations?
     ) throws(GraphError) -> PreparedQuery {
         if let known = plans[CodeUnitKey(statement.key)] { return known }
         guard depth < Self.depthMaximum else {
@@ -27,6 +27,7 @@ struct InnerStatements {
         }
         var options = QueryEngine.Options()
         options.extensions = extensions
+        options.answersAsNeo4j = operations?.answersAsNeo4j ?? false
         let plan = try PreparedQuery(
             try statement.makeQuery(), over: transaction, options, running, allowance)
         if plans.count >= Self.planCountMaximum { plans.removeAll() }
@@ -44,7 +45,7 @@ extension Frame {
         _ statement: ComposedStatement, _ parameters: [String: Value], mayWrite: Bool,
         take: (MapValue) throws(GraphError) -> Void
     ) throws(GraphError) {
-        let plan = try innerStatements.plan(statement, over: transaction, running, extensions)
+        let plan = try innerStatements.plan(statement, over: transaction, running, extensions, operations)
         try control.access.require(plan.privilege, or: plan.needs, at: .innerStatement)
         // The text around it would show the password, and the audit log would miss the change.
         guard plan.isCacheable else {

@@ -89,10 +89,6 @@ private final class IDSeekOperator: BatchingOperator {
                     if try !emit(id, row, batch) { return false }
                 }
             case let value:
-                if plan.mode.takesList {
-                    if value.isNull { continue }
-                    throw GraphError(.typeError, "IN needs a list on its right, not a value of type \(value.kindName)")
-                }
                 if let id = try id(value), try !emit(id, row, batch) { return false }
             }
         }
@@ -113,9 +109,7 @@ private final class IDSeekOperator: BatchingOperator {
         let number: UInt64
         switch value {
         case _ where plan.mode.takesElementIDs:
-            guard case .string(let text) = value,
-                let id = ElementID.number(in: text.text, isNode ? .node : .relationship)
-            else { return nil }
+            guard let id = ElementID.number(namedBy: value, isNode ? .node : .relationship) else { return nil }
             number = id
         case _ where plan.mode.takesEntities:
             guard value.kindName == what else { return nil }

@@ -2,7 +2,12 @@ internal import GraphModel
 
 /// Conversions between kinds of values.
 enum Converting {
-    static func text(_ value: Value) -> String { value.scalarText }
+    static func text(_ value: Value) -> String {
+        guard case .point(let point) = value else { return value.scalarText }
+        // As in Neo4j, also on the earth.
+        let parts = zip(["x", "y", "z"], point.coordinates).map { "\($0): \($1.javaString)" }
+        return "point({\(parts.joined(separator: ", ")), crs: '\(point.system.name)'})"
+    }
 
     /// Writes a number as Java does: 1.0E10, where Swift writes 1e+10.
     static func text(_ number: Double) -> String { number.javaString }
@@ -36,7 +41,7 @@ enum Converting {
         case .null, .integer: return value
         case .float(let number): return exact(number.rounded(.towardZero)).map { .integer($0) } ?? .null
         case .string(let text):
-            let trimmed = trim(text.text, start: true, end: true)
+            let trimmed = unpadded(text.text)
             if let number = Int64(trimmed) { return .integer(number) }
             return integerPart(trimmed).map { .integer($0) } ?? .null
         case .boolean(let flag): return .integer(flag ? 1 : 0)
@@ -49,7 +54,7 @@ enum Converting {
         case .null, .float: return value
         case .integer(let number): return .float(Double(number))
         case .string(let text):
-            let trimmed = trim(text.text, start: true, end: true)
+            let trimmed = unpadded(text.text)
             return (number(trimmed) ?? nonFinite[trimmed]).map { .float($0) } ?? .null
         default: throw GraphError(.typeError, "toFloat() takes a number or a string, not \(value.kindName)")
         }
@@ -82,19 +87,34 @@ enum Converting {
         number >= -0x1p63 && number < 0x1p63 ? Int64(number) : nil
     }
 
-    /// Cuts off white space.
+    /// A number's text without any white space around it. Spreadsheets pad numbers with spaces that do not break.
+    private static func unpadded(_ text: String) -> String {
+        let trimmed = trim(text, start: true, end: true)
+        if trimmed.utf8.allSatisfy({ $0 < 128 }) { return trimmed }
+        return trim(trimmed, start: true, end: true) { $0.properties.isWhitespace }
+    }
+
+    /// Cuts off what Java takes for white space.
     static func trim(_ text: String, start: Bool, end: Bool) -> String {
         var bytes = text.utf8[...]
         if start { bytes = bytes.drop(while: isBlank) }
         if end { while let last = bytes.last, isBlank(last) { bytes.removeLast() } }
         // Characters beyond ASCII at an end may be white space too.
         let isPlain = (!start || bytes.first.map { $0 < 128 } ?? true) && (!end || bytes.last.map { $0 < 128 } ?? true)
-        return isPlain
-            ? String(Substring(bytes)) : trim(text, start: start, end: end) { $0.properties.isWhitespace }
+        return isPlain ? String(Substring(bytes)) : trim(text, start: start, end: end, isSpace)
     }
 
-    /// Whether a byte is white space of ASCII.
-    @inline(__always) static func isBlank(_ byte: UInt8) -> Bool { byte == 32 || (9...13).contains(byte) }
+    /// Whether a byte is white space of ASCII, or one of its four separators.
+    @inline(__always) static func isBlank(_ byte: UInt8) -> Bool { (28...32).contains(byte) || (9...13).contains(byte) }
+
+    private static func isSpace(_ scalar: Unicode.Scalar) -> Bool {
+        switch scalar {
+        case "\u{0}"..."\u{7F}": isBlank(UInt8(scalar.value))
+        // NEXT LINE, and the spaces that do not break.
+        case "\u{85}", "\u{A0}", "\u{2007}", "\u{202F}": false
+        default: scalar.properties.isWhitespace
+        }
+    }
 
     static func trim(_ text: String, start: Bool, end: Bool, _ isUnwanted: (Unicode.Scalar) -> Bool) -> String {
         var scalars = text.unicodeScalars[...]

@@ -187,7 +187,7 @@ extension ExpressionCompiler {
     private mutating func contained(_ element: Expression, _ list: Expression) throws(GraphError) -> Predicate {
         if let counted = counted(element, in: list) { return counted }
         let value = try evaluator(element)
-        let listValue = try evaluator(ofList: list)
+        let listValue = Self.requiringList(try evaluator(ofList: list), ifParameter: list)
         let number = context.references.listSearch()
         let test: Predicate = { frame, row throws(GraphError) in
             let value = try value(frame, row)
@@ -199,14 +199,10 @@ extension ExpressionCompiler {
                 try frame.step(list.elements.count)
                 return Self.isContained(value, list)
             case .null: return .unknown
-            case let other: throw Self.notAList(other)
+            case let single: return Comparing.equal(value, single)
             }
         }
         return try withMissingRule(test, element, list)
-    }
-
-    private static func notAList(_ value: Value) -> GraphError {
-        GraphError(.typeError, "IN needs a list on its right, not a value of type \(value.kindName)")
     }
 
     private static func isContained(_ value: Value, _ list: ListValue) -> Truth {

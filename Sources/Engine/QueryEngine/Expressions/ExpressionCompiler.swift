@@ -1,5 +1,6 @@
 internal import Cypher
 internal import GraphModel
+internal import ProcedureAPI
 internal import Storage
 
 /// Turns expressions into closures, once for each plan. Variables become slots, and names become numbers, so that an
@@ -332,6 +333,10 @@ struct ExpressionCompiler {
             case (.relationship(let id), .string(let key)):
                 guard let token = frame.propertyKeys.token(key, frame.transaction) else { return .null }
                 return frame.transaction.property(token, ofRelationship: id) ?? .null
+            case (let whole, .string(let key)) where !TypeSet(whole).isDisjoint(with: [.temporal, .point]):
+                do throws(GraphError) { return try TemporalComponents.Component(key.text).value(of: whole) } catch {
+                    throw GraphError(.typeError, error.message)
+                }
             case (let list, let index):
                 throw GraphError(
                     .typeError, "a value of type \(list.kindName) cannot be indexed by one of type \(index.kindName)")
@@ -342,20 +347,35 @@ struct ExpressionCompiler {
     private mutating func slice(
         _ list: Expression, _ from: Expression?, _ to: Expression?
     ) throws(GraphError) -> Evaluator {
-        let list = try evaluator(list)
+        let list = Self.requiringList(try evaluator(list), ifParameter: list)
         let from: Evaluator = if let from { try evaluator(from) } else { { _, _ in .integer(0) } }
         let to: Evaluator = if let to { try evaluator(to) } else { { _, _ in .integer(.max) } }
         return { frame, row throws(GraphError) in
-            switch (try list(frame, row), try from(frame, row), try to(frame, row)) {
-            case (.null, _, _), (_, .null, _), (_, _, .null): return .null
-            case (.list(let list), .integer(let from), .integer(let to)):
-                let count = Int64(list.elements.count)
-                let start = min(max(from < 0 ? from + count : from, 0), count)
-                let end = min(max(to < 0 ? to + count : to, 0), count)
-                return start < end ? .list(Array(list.elements[Int(start)..<Int(end)])) : .list([])
-            case (let list, _, _):
-                throw GraphError(.typeError, "[..] takes a list and integers, not \(list.kindName)")
+            let (whole, first, last) = (try list(frame, row), try from(frame, row), try to(frame, row))
+            guard let elements = whole.coercedElements, !first.isNull, !last.isNull else { return .null }
+            let start = try Self.position(ofBound: first, among: elements.count)
+            let end = try Self.position(ofBound: last, among: elements.count)
+            return start < end ? .list(Array(elements[start..<end])) : .list([])
+        }
+    }
+
+    /// As in Neo4j, a parameter is not taken for a list of one. A program that passes `'a,b'` for a list should hear of it.
+    static func requiringList(_ evaluate: @escaping Evaluator, ifParameter list: Expression) -> Evaluator {
+        guard case .parameter(let name) = list.kind else { return evaluate }
+        return { frame, row throws(GraphError) in
+            let value = try evaluate(frame, row)
+            switch value {
+            case .null, .list, .path: return value
+            default: throw GraphError(.typeError, "$\(name) must be a list, not a value of type \(value.kindName)")
             }
         }
+    }
+
+    /// A negative bound counts from the end.
+    private static func position(ofBound bound: Value, among count: Int) throws(GraphError) -> Int {
+        guard let index = bound.coercedInteger else {
+            throw GraphError(.typeError, "[..] takes whole numbers, not a value of type \(bound.kindName)")
+        }
+        return min(max(Int(index < 0 ? index + Int64(count) : index), 0), count)
     }
 }

@@ -4,7 +4,7 @@ internal import GraphModel
 
 extension Planner {
     /// Plans the call of a procedure, or a command such as SHOW INDEXES.
-    func call(_ call: ProcedureCall, isOptional: Bool = false) throws(GraphError) {
+    func call(_ call: ProcedureCall, where filter: Expression? = nil, isOptional: Bool = false) throws(GraphError) {
         let procedure = try context.procedure(for: call)
         let arguments = try arguments(call, procedure)
         let (fields, symbols) = (procedure.fields, context.fieldSymbols[call.offset] ?? [])
@@ -25,15 +25,16 @@ extension Planner {
         }
         if procedure.isWrite { context.isWrite = true }
         context.randomCallCount += 1
-        let (step, slots) = (
-            Step.call(.init(procedure: procedure, arguments: arguments, outputs: outputs, isUnit: fields.isEmpty)),
-            outputs.map(\.slot)
-        )
-        steps.append(
-            isOptional && !slots.isEmpty
-                ? .apply(
-                    [.optional([step], nulls: slots, row: context.slot(.node))], outputs: slots, isUnit: false,
-                    isSameForAllRows: false) : step)
+        let first = steps.count
+        steps.append(.call(.init(procedure: procedure, arguments: arguments, outputs: outputs, isUnit: fields.isEmpty)))
+        if let filter { try add(filter: filter) }
+        let slots = outputs.map(\.slot)
+        if isOptional, !slots.isEmpty {
+            // As in OPTIONAL MATCH, the condition belongs to the optional part.
+            let optional = Step.optional(Array(steps[first...]), nulls: slots, row: context.slot(.node))
+            steps.removeSubrange(first...)
+            steps.append(.apply([optional], outputs: slots, isUnit: false, isSameForAllRows: false))
+        }
         if call.yields == nil { standAlone(zip(symbols, outputs).map { ($0, $1.slot) }) }
     }
 

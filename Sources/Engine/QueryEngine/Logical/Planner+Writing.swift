@@ -175,6 +175,7 @@ extension Planner {
             switch target.kind {
             case .property(let entity, let key, _) where context.dialect == .cypher18:
                 removals.append(.removeProperty(try compile(entity), key: key))
+            case .literal(.null): compiled.append(try compile(target))
             case .hasLabels:
                 throw fail("DELETE takes no labels: write REMOVE", at: target.offset)
             case .literal, .arithmetic, .list, .map, .not, .and, .or, .xor, .compare, .negate, .countAll,

@@ -290,9 +290,8 @@ final class Planner {
         case .forEach(let variable, let list, let clauses): try forEach(variable, list, clauses)
         case .call(let call) where call.loadsCSV: try loadCSV(call)
         case .call(let call):
-            try self.call(call, isOptional: clause.isOptional)
+            try self.call(call, where: filter, isOptional: clause.isOptional)
             readsPending = true
-            if let filter { try add(filter: filter) }
         case .subquery(let body, let imports):
             try subquery(body, imports, clause)
             readsPending = true

@@ -23,6 +23,9 @@ struct ExpressionLowering {
         }
         // The children come first, so the subjects that are left belong to this expression or to one around it.
         let node = try expression.mappingChildren(lower)
+        if let comparison = ElementIDComparison(written: node) {
+            return try bounded(comparison.lowered(at: node.offset))
+        }
         guard let shared = SharedOperand(node) else { return node }
         return try bounded(try lower(shared, at: expression.offset))
     }

@@ -67,7 +67,7 @@ package struct ChangeSelectors: Sendable {
             _ = try field.string(among: ["n"])
             return { _ in true }
         case "elementId":
-            let id = Value.string(try field.string())
+            let id = ElementID.number(in: try field.string(), kind).map { Value.string(ElementID.text($0, kind)) }
             return { $0.elementID(kind) == id }
         case "key":
             let wanted = try field.map()

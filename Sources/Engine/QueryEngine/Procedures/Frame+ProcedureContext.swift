@@ -44,7 +44,7 @@ extension Frame: ProcedureContext {
     }
 
     func columns(of statement: ComposedStatement) throws(GraphError) -> [String] {
-        try innerStatements.plan(statement, over: transaction, running, extensions).columns
+        try innerStatements.plan(statement, over: transaction, running, extensions, operations).columns
     }
 
     func commitBatch(_ body: (any ProcedureContext) throws(GraphError) -> Void) throws(GraphError) -> GraphError? {

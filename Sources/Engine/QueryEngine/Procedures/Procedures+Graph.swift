@@ -55,10 +55,25 @@ extension Procedure {
         var entityCount = 0
         var properties: [TokenID: (count: Int, types: Set<String>)] = [:]
 
-        mutating func add(_ found: [(key: TokenID, value: Value)]) {
+        mutating func add(_ found: [(key: TokenID, value: Value)], namesAsNeo4j: Bool) {
             entityCount += 1
-            for (key, value) in found { properties[key, default: (0, [])].types.insert(value.kindName) }
+            for (key, value) in found {
+                properties[key, default: (0, [])].types.insert(
+                    namesAsNeo4j ? Self.neo4jName(of: value) : value.kindName)
+            }
             for (key, _) in found { properties[key]?.count += 1 }
+        }
+
+        /// Neo4j 5 has Java's names. An empty list is one of strings there.
+        private static func neo4jName(of value: Value) -> String {
+            switch value {
+            case .integer: "Long"
+            case .float: "Double"
+            case .bytes: "ByteArray"
+            case .list(let list) where list.elements.contains(where: { TypeSet($0) == .float }): "DoubleArray"
+            case .list(let list): (list.elements.first.map(neo4jName) ?? "String") + "Array"
+            default: value.kindName
+            }
         }
 
         func rows(_ frame: Frame, _ first: [Value]) -> [[Value]] {
@@ -74,9 +89,10 @@ extension Procedure {
 
     private static func nodeTypeProperties(_ frame: Frame) throws(GraphError) -> [[Value]] {
         var census: [[TokenID]: PropertyCensus] = [:]
+        let namesAsNeo4j = frame.operations?.answersAsNeo4j ?? false
         try frame.forEachNode { id in
             census[frame.transaction.labels(of: id).sorted(), default: PropertyCensus()]
-                .add(frame.transaction.properties(ofNode: id))
+                .add(frame.transaction.properties(ofNode: id), namesAsNeo4j: namesAsNeo4j)
         }
         let named = census.map { tokens, census in
             (
@@ -92,8 +108,10 @@ extension Procedure {
 
     private static func relationshipTypeProperties(_ frame: Frame) throws(GraphError) -> [[Value]] {
         var census: [TokenID: PropertyCensus] = [:]
+        let namesAsNeo4j = frame.operations?.answersAsNeo4j ?? false
         try frame.forEachRelationship { id, record in
-            census[record.type, default: PropertyCensus()].add(frame.transaction.properties(ofRelationship: id))
+            census[record.type, default: PropertyCensus()].add(
+                frame.transaction.properties(ofRelationship: id), namesAsNeo4j: namesAsNeo4j)
         }
         return census.sorted { $0.key < $1.key }.flatMap { type, census in
             census.rows(frame, [.string(":" + frame.transaction.name(.relationshipType, type).cypherName)])

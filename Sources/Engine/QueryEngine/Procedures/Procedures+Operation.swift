@@ -24,6 +24,8 @@ package struct ServerOperations: Sendable {
     package var listsLookupIndexes = false
     /// Whether `\"` and `\\` are escapes in the quoted fields of LOAD CSV.
     package var csvHasBackslashEscapes = false
+    /// `martlet.compatibility=neo4j`, for the differences that have no setting of their own.
+    package var answersAsNeo4j: Bool = false
 
     package init() {}
 }

@@ -197,7 +197,9 @@ extension Vector {
             }
             if bits < 0x80 { continue }
             let text = String(decoding: source, as: UTF8.self)
-            guard set(row, .string(toUpper ? text.uppercased() : text.lowercased())) else { return false }
+            guard set(row, .string(toUpper ? text.uppercased() : text.withFinalSigmas.lowercased())) else {
+                return false
+            }
         }
         return true
     }

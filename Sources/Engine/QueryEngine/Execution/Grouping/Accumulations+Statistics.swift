@@ -29,6 +29,7 @@ struct Deviation: Accumulation {
     }
 
     func result(_ parameter: Value?) -> Value {
+        if count == 0 { return .null }
         let divisor = isSample ? count - 1 : count
         return .float(divisor > 0 ? (squares / divisor).squareRoot() : 0)
     }
@@ -71,6 +72,7 @@ struct Percentile: Accumulation {
         if count == 0 { return .null }
         if !interpolates { return value(ofRank: max(Int((share * Double(count)).rounded(.up)) - 1, 0)) }
         let position = share * Double(count - 1)
+        if position == position.rounded(.down) { return value(ofRank: Int(position)) }
         let below = try Function.number(name, value(ofRank: Int(position)))
         let above = try Function.number(name, value(ofRank: Int(position.rounded(.up))))
         return .float(below + (above - below) * (position - position.rounded(.down)))

@@ -212,7 +212,17 @@ private final class DurationSum {
         guard parts.days.magnitude < 1 << 64, let total = parts.duration() else {
             throw DurationParts.tooLong("the sum")
         }
-        return isAverage ? try TemporalArithmetic.divide(total, .integer(Int64(count))) : try total.value()
+        guard isAverage else { return try total.value() }
+        return try Self.withWholeDays(try TemporalArithmetic.divide(total, .integer(Int64(count))))
+    }
+
+    /// As in Neo4j, an average has less than a day in its seconds.
+    private static func withWholeDays(_ average: Value) throws(GraphError) -> Value {
+        var parts = try DurationSum(average, "avg").parts
+        let nanosecondsPerDay = Int128(LocalDateTime.nanosecondsPerDay)
+        parts.days += parts.nanoseconds / nanosecondsPerDay
+        parts.nanoseconds %= nanosecondsPerDay
+        return try parts.duration()?.value() ?? average
     }
 }
 

@@ -1,5 +1,6 @@
 internal import Cypher
 internal import GraphModel
+internal import ProcedureAPI
 internal import Storage
 
 /// A function of Cypher: its name, parameters, result and implementation.
@@ -134,6 +135,7 @@ extension Function {
         graphFunctions, listFunctions, scalarFunctions, numberFunctions, trigonometricFunctions, stringFunctions,
         positionFunctions(.codePoint), conversionFunctions, temporalFunctions, durationFunctions, spatialFunctions,
         loadingFunctions, userFunctions, collectionFunctions, vectorFunctions, vectorTypeFunctions, [format],
+        stringNamespaceFunctions,
     ].flatMap { $0 }
 
     /// Every function by its name in lower case.
@@ -170,15 +172,9 @@ extension Function {
         }
     }
 
-    /// - Parameter acceptsFloats: whether a float without a fraction is accepted.
-    static func integer(_ name: String, _ value: Value, acceptsFloats: Bool = false) throws(GraphError) -> Int64 {
-        switch value {
-        case .integer(let number): return number
-        case .float(let number):
-            if acceptsFloats, let whole = Converting.exact(number), Double(whole) == number { return whole }
-        default: break
-        }
-        throw wrong(name, "whole numbers", value)
+    static func integer(_ name: String, _ value: Value) throws(GraphError) -> Int64 {
+        guard let number = value.coercedInteger else { throw wrong(name, "whole numbers", value) }
+        return number
     }
 
     static func text(_ name: String, _ value: Value) throws(GraphError) -> String {

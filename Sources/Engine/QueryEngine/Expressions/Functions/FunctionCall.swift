@@ -36,6 +36,7 @@ extension ExpressionCompiler {
         if columns(of: expression) != nil { return try evaluator(ofList: expression) }
         var evaluators: [Evaluator] = []
         for argument in arguments { evaluators.append(try evaluator(argument)) }
+        if name == "tail" { evaluators[0] = Self.requiringList(evaluators[0], ifParameter: arguments[0]) }
         switch function.body {
         case .one(let body):
             let argument = evaluators[0]

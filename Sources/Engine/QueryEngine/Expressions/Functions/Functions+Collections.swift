@@ -13,7 +13,7 @@ extension Function {
             "coll.flatten", [.list("list"), .integer("depth", 1)], .list,
             "A list with the elements of inner lists in their place."
         ) { _, arguments throws(GraphError) in
-            arguments[1].isNull ? .null : .list(try arguments.list(0).flattened(depth: arguments.count(1)))
+            arguments[1].isNull ? .null : .list(try arguments.list(0).flattened(depth: position(in: arguments)))
         },
         UserFunction("coll.indexOf", [.list("list"), .any("value")], .integer, "The first index of a value, or -1.") {
             _, arguments throws(GraphError) in
@@ -36,10 +36,16 @@ extension Function {
         },
     ].map { Function($0, .list) }
 
+    /// As in Neo4j, these functions take no float.
+    private static func position(in arguments: Arguments) throws(GraphError) -> Int {
+        guard case .integer = arguments[1] else { throw arguments.wrong(1, "an integer", arguments[1]) }
+        return try arguments.count(1)
+    }
+
     private static func splice(_ arguments: Arguments, removing count: Int, _ new: [Value]) throws(GraphError) -> Value
     {
         if arguments[1].isNull { return .null }
-        let (list, index) = (try arguments.list(0), try arguments.count(1))
+        let (list, index) = (try arguments.list(0), try position(in: arguments))
         guard index <= list.count - count else {
             throw arguments.invalid("index \(index) is beyond a list of \(list.count)")
         }

@@ -1,5 +1,6 @@
 internal import FileSystem
 internal import GraphModel
+internal import ProcedureAPI
 
 /// Functions of lists, and of values of every type.
 extension Function {
@@ -16,6 +17,13 @@ extension Function {
                 }
             }),
         Function(
+            "cardinality", .scalar, ["value": [.list, .map, .path]], .integer,
+            "The number of elements of a list, of entries of a map, or of nodes and relationships of a path.",
+            .unary { value throws(GraphError) in
+                if case .map(let map) = value { return .integer(Int64(map.entries.count)) }
+                return .integer(Int64(try list("cardinality", value).count))
+            }),
+        Function(
             "head", .list, ["list": [.list, .path]], .any, "The first element of a list.",
             .unary { value throws(GraphError) in try list("head", value).first ?? .null }),
         Function(
@@ -23,7 +31,10 @@ extension Function {
             .unary { value throws(GraphError) in try list("last", value).last ?? .null }),
         Function(
             "tail", .list, ["list": [.list, .path]], .list, "A list without its first element.",
-            .unary { value throws(GraphError) in .list(Array(try list("tail", value).dropFirst())) }),
+            .unary { value in
+                let elements = if case .path(let path) = value { path.elements } else { value.coercedElements ?? [] }
+                return .list(Array(elements.dropFirst()))
+            }),
         Function(
             "reverse", .list, ["value": [.list, .string]], [.list, .string], "A list or a string from its end.",
             .unary { value throws(GraphError) in
@@ -84,7 +95,7 @@ extension Function {
     private static let rangeCountMaximum = 20_000_000 as Int64
 
     private static func range(_ values: [Value], _ frame: Frame) throws(GraphError) -> Value {
-        let (start, end, step) = try bounds(values, frame)
+        let (start, end, step) = try bounds(values)
         let (distance, overflow) = end.subtractingReportingOverflow(start)
         guard !overflow, step != .min, distance != .min, distance / step < rangeCountMaximum else {
             throw GraphError(.argumentError, "range(\(start), \(end), \(step)) is too long for a list")
@@ -100,12 +111,10 @@ extension Function {
     }
 
     /// The arguments of `range`. The step is 1 when it is left out, and never 0.
-    private static func bounds(
-        _ values: [Value], _ frame: Frame
-    ) throws(GraphError) -> (start: Int64, end: Int64, step: Int64) {
+    private static func bounds(_ values: [Value]) throws(GraphError) -> (start: Int64, end: Int64, step: Int64) {
         func bound(_ value: Value) throws(GraphError) -> Int64 {
             do throws(GraphError) {
-                return try integer("range", value, acceptsFloats: frame.missingPropertyIsError)
+                return try integer("range", value)
             } catch {
                 // For openCypher a bound of a wrong type is a wrong argument.
                 throw GraphError(.argumentError, error.message)
@@ -127,7 +136,7 @@ extension Function {
             if value.isNull { return (1, 0, 1) }
             values.append(value)
         }
-        return try bounds(values, frame)
+        return try bounds(values)
     }
 
 }

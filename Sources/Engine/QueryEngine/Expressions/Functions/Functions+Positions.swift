@@ -11,7 +11,7 @@ extension Function {
             "substring", .string, ["original": .string, "start": .integer, "length?": .integer], .string,
             "A part of a string; the first character is number 0.",
             .values { _, values throws(GraphError) in
-                if values[0].isNull { return .null }
+                if values.contains(where: \.isNull) { return .null }
                 let source = try text("substring", values[0])
                 let start = try count("substring", values[1])
                 let wanted = values.count > 2 ? try count("substring", values[2]) : Int.max
@@ -57,7 +57,7 @@ extension Function {
     }
 
     private static func count(_ name: String, _ value: Value) throws(GraphError) -> Int {
-        let number = try integer(name, value, acceptsFloats: true)
+        let number = try integer(name, value)
         guard number >= 0 else {
             throw GraphError(.argumentError, "\(name)() takes no negative number, like \(number)")
         }

@@ -7,9 +7,9 @@ extension Function {
         Function(
             "point", .spatial, ["components": [.map, .point]], .point,
             "The point of a map: {x, y} or {longitude, latitude}, with z or height where there are three dimensions.",
-            .unary { value throws(GraphError) in
+            .reading { frame, value throws(GraphError) in
                 switch value {
-                case .map(let map): return try point(map)
+                case .map, .node, .relationship: return try point(try properties("point", frame, value))
                 case .point: return value
                 default: throw wrong("point", "a map of coordinates", value)
                 }
@@ -38,12 +38,12 @@ extension Function {
         "x": 0, "y": 1, "z": 2, "longitude": 0, "latitude": 1, "height": 2,
     ]
 
-    private static func point(_ map: MapValue) throws(GraphError) -> Value {
+    private static func point(_ entries: [(key: String, value: Value)]) throws(GraphError) -> Value {
         var coordinates: [Double?] = [nil, nil, nil]
         var system: PointValue.System?
         var isGeographic = false
-        for (key, value) in map.entries {
-            // A point with a coordinate that is null is null itself.
+        for (key, value) in entries {
+            // A point with an entry that is null is null itself.
             if value.isNull { return .null }
             let name = key.lowercased()
             switch name {
@@ -55,15 +55,13 @@ extension Function {
                 }
                 system = named
             case "srid":
-                let number = try integer("point", value)
+                guard case .integer(let number) = value else { throw wrong("point", "an integer as srid", value) }
                 guard let named = UInt32(exactly: number).flatMap({ PointValue.System(rawValue: $0) }) else {
                     throw GraphError(.argumentError, "\(number) is no SRID; there are 7203, 9157, 4326 and 4979")
                 }
                 system = named
             default:
-                guard let index = components[name] else {
-                    throw GraphError(.argumentError, "a point has no component '\(key)'")
-                }
+                guard let index = components[name] else { continue }
                 guard coordinates[index] == nil else {
                     throw GraphError(.argumentError, "'\(key)' is given twice, under two names")
                 }

@@ -13,11 +13,16 @@ extension Function {
         trimming("ltrim", start: true, end: false, "A string without blanks at its start."),
         trimming("rtrim", start: false, end: true, "A string without blanks at its end."),
         Function(
-            "replace", .string, ["original": .string, "search": .string, "replacement": .string], .string,
-            "A string with every occurrence of another replaced.",
+            "replace", .string, ["original": .string, "search": .string, "replacement": .string, "limit?": .integer],
+            .string,
+            "A string with every occurrence of another replaced, or only so many from its start.",
             .strict { frame, values throws(GraphError) in
                 let (source, search) = (try text("replace", values[0]), try text("replace", values[1]))
-                return .string(try replace(search, in: source, by: try text("replace", values[2]), frame))
+                let limit = values.count > 3 ? try integer("replace", values[3]) : .max
+                guard limit >= 0 else {
+                    throw GraphError(.argumentError, "replace() takes no negative limit, like \(limit)")
+                }
+                return .string(try replace(search, in: source, by: try text("replace", values[2]), limit: limit, frame))
             }),
         Function(
             "split", .string, ["original": .string, "delimiter": [.string, .list]], .list,
@@ -27,6 +32,7 @@ extension Function {
                 guard case .list(let list) = values[1] else {
                     return try frame.list(try split(source, by: [try text("split", values[1])], frame))
                 }
+                if list.elements.contains(where: \.isNull) { return source.isEmpty ? .list([values[0]]) : .null }
                 var delimiters: [String] = []
                 for element in list.elements { delimiters.append(try text("split", element)) }
                 return try frame.list(try split(source, by: delimiters, frame))
@@ -55,7 +61,7 @@ extension Function {
     private static let lower = Function(
         "toLower", .string, ["original": .string], .string, "A string in small letters.",
         .reading { frame, value throws(GraphError) in
-            .string(try recased(text("toLower", value), frame) { $0.lowercased() })
+            .string(try recased(text("toLower", value).withFinalSigmas, frame) { $0.lowercased() })
         })
 
     /// The query may end between two pieces of a long string. `change` must treat each scalar by itself.
@@ -95,13 +101,13 @@ extension Function {
     }
 
     private static func replace(
-        _ search: String, in text: String, by replacement: String, _ frame: Frame
+        _ search: String, in text: String, by replacement: String, limit: Int64, _ frame: Frame
     ) throws(GraphError) -> String {
-        if search.isEmpty { return text }
+        if search.isEmpty { return try surround(charactersOf: text, with: replacement, limit: limit, frame) }
         // Counts the occurrences first, so that no result is made for which there is no room.
         var count = 0
         var start = 0
-        while let found = firstOffset(of: search, in: text, from: start) {
+        while count < limit, let found = firstOffset(of: search, in: text, from: start) {
             try frame.step()
             count += 1
             start = found + search.utf8.count
@@ -113,7 +119,8 @@ extension Function {
         var result = ""
         result.reserveCapacity(bytes.count - count * search.utf8.count + added)
         start = 0
-        while let found = firstOffset(of: search, in: text, from: start) {
+        for _ in 0..<count {
+            guard let found = firstOffset(of: search, in: text, from: start) else { break }
             try frame.step()
             result += part(of: text, start..<found)
             result += replacement
@@ -121,6 +128,26 @@ extension Function {
         }
         result += part(of: text, start..<bytes.count)
         return result
+    }
+
+    /// The empty string occurs before and behind each character.
+    private static func surround(charactersOf text: String, with insertion: String, limit: Int64, _ frame: Frame)
+        throws(GraphError) -> String
+    {
+        // As in Neo4j, whatever the limit is.
+        if text.isEmpty { return insertion }
+        var remaining = min(text.unicodeScalars.count + 1, Int(limit))
+        let (added, overflow) = remaining.multipliedReportingOverflow(by: insertion.utf8.count)
+        try frame.requireRoom(forValueOf: overflow ? .max : addSaturating(text.utf8.count, added))
+        var result = ""
+        result.reserveCapacity(text.utf8.count + added)
+        for scalar in text.unicodeScalars {
+            try frame.step()
+            if remaining > 0 { result += insertion }
+            remaining -= 1
+            result.unicodeScalars.append(scalar)
+        }
+        return remaining > 0 ? result + insertion : result
     }
 
     /// A part of a string, by the offsets of its UTF-8 code units.
@@ -134,6 +161,7 @@ extension Function {
     private static func split(
         _ text: String, by delimiters: [String], _ frame: Frame
     ) throws(GraphError) -> [Value] {
+        if text.isEmpty { return [.string("")] }
         if delimiters.contains(where: \.isEmpty) {
             let characterByteCount = Value.string("a").byteCount
             try frame.requireRoom(forValueOf: text.unicodeScalars.count * characterByteCount)

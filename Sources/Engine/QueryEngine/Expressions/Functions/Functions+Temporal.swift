@@ -70,8 +70,8 @@ extension Function {
             .binary { seconds, nanoseconds throws(GraphError) in
                 let name = "datetime.fromEpoch"
                 return try TemporalConstructor.dateTime(
-                    try integer(name, seconds, acceptsFloats: true),
-                    try integer(name, nanoseconds, acceptsFloats: true),
+                    try integer(name, seconds),
+                    try integer(name, nanoseconds),
                     .utc
                 ).value()
             }),
@@ -79,7 +79,7 @@ extension Function {
             "datetime.fromEpochMillis", .temporal, ["milliseconds": .number], .temporal,
             "The date and time in UTC, so many milliseconds after 1970-01-01T00:00Z.",
             .unary { value throws(GraphError) in
-                let milliseconds = try integer("datetime.fromEpochMillis", value, acceptsFloats: true)
+                let milliseconds = try integer("datetime.fromEpochMillis", value)
                 return try TemporalConstructor.dateTime(
                     milliseconds.flooredQuotient(1000), milliseconds.flooredRemainder(1000) * 1_000_000, .utc
                 ).value()

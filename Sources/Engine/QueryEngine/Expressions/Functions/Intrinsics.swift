@@ -37,6 +37,9 @@ extension Function {
                 return .boolean(Set(path.nodes).count == path.nodes.count)
             }),
         Function(
+            Intrinsic.spellings.rawValue, .list, ["elementId": .string], .list, "",
+            .unary { value in .list(ElementID.spellings(of: Converting.text(value))) }),
+        Function(
             Intrinsic.mapEntry.rawValue, .list, ["key": .any, "value": .any], .map, "",
             .two { frame, key, value throws(GraphError) in
                 guard case .string(let name) = key else {

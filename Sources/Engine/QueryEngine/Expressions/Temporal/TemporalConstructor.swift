@@ -22,7 +22,9 @@ enum TemporalConstructor {
                 return try self.now(now, try Zone(name.text), sort)
             }
             let fields = try TemporalFields(map, sort)
-            return fields.hasNull ? .null : try make(fields, now: now).value()
+            guard fields.hasNull else { return try make(fields, now: now).value() }
+            // A component that is null counts as left out. Where it cannot be left out, the result is null.
+            return fields.lacksSource ? .null : (try? make(fields, now: now).value()) ?? .null
         default:
             throw GraphError(
                 .typeError,

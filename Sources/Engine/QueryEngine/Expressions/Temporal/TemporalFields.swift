@@ -32,6 +32,7 @@ struct TemporalFields: Sendable {
     /// The keys as documentation writes them, and in lower case. Keys in any other case are found by their lower case.
     private static let keys: [String: Key] = {
         var keys: [String: Key] = ["date": .date, "time": .time, "datetime": .dateTime, "timezone": .timezone]
+        keys["weekday"] = .field(.dayOfWeek)
         for field in Field.allCases {
             keys["\(field)"] = .field(field)
             keys["\(field)".lowercased()] = .field(field)
@@ -45,8 +46,10 @@ struct TemporalFields: Sendable {
     var date: Temporal?
     var time: Temporal?
     var zone: Zone?
-    /// Whether an entry is null. Then the result is null.
+    /// Whether an entry is null.
     private(set) var hasNull = false
+    /// Whether one is null for which no default can stand: a date, a time, a zone or an instant.
+    private(set) var lacksSource: Bool = false
     let sort: Temporal.Sort
 
     /// - Throws: `.argumentError` for a key that the sort does not have, `.typeError` for a value of a wrong type.
@@ -59,11 +62,14 @@ struct TemporalFields: Sendable {
         if hasTime { allowed.formUnion(.time) }
         if sort == .dateTime { allowed.formUnion(.epoch) }
         for (key, value) in map.entries {
+            let known = Self.keys[key] ?? Self.keys[key.lowercased()]
             if value.isNull {
                 hasNull = true
+                if case .field(let field)? = known, !Fields.epoch.contains(Fields(field)) { continue }
+                lacksSource = true
                 continue
             }
-            switch Self.keys[key] ?? Self.keys[key.lowercased()] {
+            switch known {
             case .date? where hasDate: date = try source(key, value, needsDate: true)
             case .time? where hasTime: time = try source(key, value, needsDate: false)
             case .dateTime? where hasDate && hasTime:

@@ -33,6 +33,10 @@ extension MatchPlanner {
                 guard let mode, !ids.variables.contains(name) else { return }
                 found.append(IDSeekCandidate(condition: index, ids: ids, mode: mode))
             }
+            if let comparison = ElementIDComparison(lowered: condition.expression) {
+                add(comparison.value, modes(comparison.id).map { comparison.isWithList ? $0.list : $0.one })
+                continue
+            }
             switch (planner.context.allows(.entitySeek) ? condition.expression.asMembership : condition.expression).kind
             {
             case .compare(.equal, let left, let right):
