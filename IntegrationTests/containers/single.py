@@ -193,6 +193,7 @@ def check_target_neo4j(net, directory):
     server = Container(net, 5, directory / "target", OPEN | {"target": "neo4j"}).until_started()
     server.run("wget", "-q", "http://localhost:7474")
     assert not list(server.mounts["/data"].glob("index.html*"))
+    assert "\nmartlet.compatibility=neo4j" in server.run("martlet", "server", "config", "--dump")
     transaction = neo4j.GraphDatabase.driver(f"bolt://{server.address}").session().begin_transaction()
     transaction.run("CREATE ()").consume()
     server.stop(seconds=10)

@@ -155,6 +155,7 @@ public final class Database: Sendable {
         graphs = GraphKeeper(of: clusterMember, memory, DatabaseWorkers(pool: context.workers, database: identity.id))
         var engineOptions = QueryEngine.Options()
         engineOptions.extensions = common.options.withLock { $0.all.operations.extensions }
+        engineOptions.answersAsNeo4j = common.options.withLock { $0.all.operations.answersAsNeo4j }
         engineOptions.planCacheByteCountMaximum = min(
             engineOptions.planCacheByteCountMaximum, context.memory.limit / 16)
         engine = QueryEngine(engineOptions, beside: otherEngine)

@@ -13,6 +13,7 @@ extension Configuration {
             Settings.webAddress.name: ContainerImage.listenAddress,
             Settings.importDirectory.name: image.importDirectory,
             Settings.requestLogFile.name: image.logDirectory.map { $0 + "/http.log" },
+            Settings.compatibility.name: image.followsNeo4j ? "neo4j" : nil,
             // An engine kills a container 10 s after it has asked it to stop.
             Settings.stopLimit.name: image.followsNeo4j && value(Settings.mode) == .single ? "6s" : nil,
         ]

@@ -61,6 +61,7 @@ public struct Configuration: Sendable {
         for (key, value) in overrides { try set(key, value, Self.commandLine) }
 
         if let image { applyDefaults(of: image) }
+        applyCompatibility()
         try chooseCoordinator()
         try applyRestrictions()
         try checkProviders(variables: environment.filter { !$0.value.isEmpty }.keys)

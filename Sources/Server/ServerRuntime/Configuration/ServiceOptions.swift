@@ -20,6 +20,7 @@ extension Database.Options {
         transactionByteCountMaximum = Int(clamping: configuration.value(Settings.transactionLimit))
         bookmarkTimeout = configuration.value(Settings.bookmarkTimeout)
         commitsBatchesSeparately = configuration.value(Settings.separateBatches)
+        operations.answersAsNeo4j = configuration.value(Settings.compatibility) == .neo4j
         operations.listsLookupIndexes = configuration.value(Settings.lookupIndexes)
         operations.csvHasBackslashEscapes = configuration.value(Settings.csvBackslashEscapes)
         importDirectory = configuration.path(Settings.importDirectory)

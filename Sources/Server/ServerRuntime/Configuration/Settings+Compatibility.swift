@@ -4,7 +4,12 @@ internal import GraphModel
 extension Settings {
     enum ElementIDForm: String { case number, neo4j }
     enum HTTPStatuses: String { case specific, neo4j }
+    enum Compatibility: String { case martlet, neo4j }
 
+    static let compatibility: Setting<Compatibility> = Setting(
+        "martlet.compatibility", default: "martlet", allowed: "martlet or neo4j; the same on all members of a cluster",
+        "With neo4j, Martlet behaves as Neo4j 5 where its own default differs. A setting for one such difference still counts",
+        parse: { Compatibility(rawValue: $0.lowercased()) })
     package static let databaseName = Setting<String>(
         "initial.dbms.default_database", default: "neo4j",
         allowed: "up to 63 letters, digits, dots, dashes and underscores, but not system or manage",
@@ -33,6 +38,22 @@ extension Settings {
 }
 
 extension Configuration {
+    /// With `martlet.compatibility=neo4j`, gives Neo4j's values to the settings that nobody has named.
+    mutating func applyCompatibility() {
+        guard value(Settings.compatibility) == .neo4j else { return }
+        let ofNeo4j = [
+            Settings.elementIDForm.name: "neo4j",
+            Settings.isolation.name: "read_committed",
+            Settings.lookupIndexes.name: "true",
+            Settings.separateBatches.name: "true",
+            Settings.writesNeedEveryLabel.name: "true",
+            Settings.csvBackslashEscapes.name: "true",
+        ]
+        for (key, text) in ofNeo4j where entries[key] == nil {
+            entries[key] = Entry(text: text, source: "\(Settings.compatibility.name)=neo4j")
+        }
+    }
+
     /// Puts the form of element ids into force, which holds for the whole process.
     func applyElementIDForm() {
         if value(Settings.elementIDForm) == .neo4j { ElementID.useNeo4jForm() }
