@@ -41,7 +41,7 @@ import Testing
             ("RETURN reduce(a = 0, x IN [1] | count(x))", 1, 33, "aggregate"),
             ("MATCH (n) WHERE n RETURN n", 1, 17, "condition"),
             ("RETURN 12ab", 1, 8, "no number"), ("RETURN 1 — 2", 1, 10, "unexpected character"),
-            ("RETURN 99999999999999999999", 1, 8, "64-bit"), ("RETURN \"\\x\"", 1, 9, "escape"),
+            ("RETURN 99999999999999999999", 1, 8, "64-bit"), ("RETURN \"\\u12\"", 1, 11, "digits"),
             ("UNWIND [1] AS x UNWIND [2] AS x RETURN x", 1, 17, "already declared"),
             ("MATCH (n) SET m.x = 1", 1, 15, "not defined"), ("CREATE (n) DELETE 1", 1, 19, "DELETE takes"),
             ("RETURN 1 LIMIT -1", 1, 16, "number"),

@@ -86,7 +86,7 @@ import Testing
             // What is written out is refused before the query runs.
             ("'a' * 2", .syntaxError), ("true + 1", .syntaxError), ("NOT 1", .syntaxError), ("-'a'", .syntaxError),
             ("1 IN 2", .syntaxError), ("[1][true]", .typeError), ("1.x", .typeError), ("(1).x", .typeError),
-            ("y * 2", .typeError), ("NOT y", .typeError), ("-y", .typeError), ("1 IN y", .typeError),
+            ("y * 2", .typeError), ("NOT y", .typeError), ("-y", .typeError), ("1 IN $text", .typeError),
             ("[1][y]", .typeError),
             ("y.x", .typeError), ("all(z IN 't' WHERE true)", .syntaxError), ("[z IN 't' | z]", .syntaxError),
             ("abs('a')", .syntaxError), ("size(1)", .syntaxError), ("abs(y)", .typeError), ("keys(y)", .typeError),

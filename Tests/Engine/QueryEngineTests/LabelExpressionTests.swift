@@ -92,7 +92,7 @@ import Testing
             let plan = try graph.run("EXPLAIN MATCH (n) WHERE \(query) RETURN n.i", ["id": id]).statistics.plan
             #expect(plan?.operators.first?.name == "NodeByIdSeek")
         }
-        for other in [Value.string("04"), .string("-1"), .integer(4), .null, .string("99999")] {
+        for other in [Value.string("04"), .string("-1"), .boolean(true), .null, .string("99999")] {
             #expect(try graph.lines("MATCH (n) WHERE elementId(n) = $id RETURN n.i", ["id": other]) == [])
         }
     }

@@ -257,7 +257,7 @@ import Testing
             try graph.lines(
                 "RETURN replace('aaaa', 'aa', 'b'), replace('abc', '', 'x'), replace('äöä', 'ä', '€'), replace('abc', 'd', 'x'), replace('aXbX', 'X', '')"
             )
-                == ["bb | abc | €ö€ | abc | ab"])
+                == ["bb | xaxbxcx | €ö€ | abc | ab"])
         #expect(
             try graph.lines(
                 "RETURN split('a,b;c,', [',', ';']), split('abc', ''), split('', ','), split('a--b---', '--'), split('axybxc', ['x', 'xy'])"

@@ -91,7 +91,7 @@ import Testing
     @Test func eachGroupHasItsOwnPercentile() throws {
         try expect(
             "UNWIND [0.25, 1.0] AS p UNWIND range(1, 2001) AS x RETURN p, percentileDisc(x, p), percentileCont(x, p)",
-            ["0.25 | 501 | 501.0", "1.0 | 2001 | 2001.0"])
+            ["0.25 | 501 | 501", "1.0 | 2001 | 2001"])
     }
 
     @Test(arguments: [

@@ -49,7 +49,11 @@ enum Literals {
     }
 
     /// The text of a string with its escapes resolved. A backslash that begins none stays, as in `\d+` or `C:\Users`.
-    static func string(_ token: Token, _ source: [UInt8]) throws(GraphError) -> String {
+    ///
+    /// - Parameter refusesUnknownEscapes: Whether such a backslash is an error, as it is in the dialect of 1.8.
+    static func string(
+        _ token: Token, _ source: [UInt8], refusesUnknownEscapes: Bool = false
+    ) throws(GraphError) -> String {
         let inner = source[(token.start + 1)..<(token.end - 1)]
         guard inner.contains(UInt8(ascii: "\\")) else { return String(decoding: inner, as: UTF8.self) }
         var content: [UInt8] = []
@@ -76,6 +80,9 @@ enum Literals {
                 UInt8(ascii: "U")
             where inner[index...].prefix(longEscapeDigitCount).count(where: isHexDigit) == longEscapeDigitCount:
                 content.append(contentsOf: try unicode(escape, &index, inner.endIndex, source))
+            case _ where refusesUnknownEscapes:
+                let message = "unknown escape \\\(Character(Unicode.Scalar(escape))) in a string: \\\\ is one backslash"
+                throw .syntax(message, at: index - 2, in: source)
             default: content += [byte, escape]
             }
         }

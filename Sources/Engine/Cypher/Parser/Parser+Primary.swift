@@ -17,7 +17,8 @@ extension Parser {
             return Expression(.literal(.float(try Literals.float(token, source))), at: offset)
         case .string:
             position += 1
-            return Expression(.literal(.string(try Literals.string(token, source))), at: offset)
+            let text = try Literals.string(token, source, refusesUnknownEscapes: dialect == .cypher18)
+            return Expression(.literal(.string(text)), at: offset)
         case .word, .quotedName:
             if dialect == .cypher18, mayBeginPattern(), let pattern = patternExpression(offset) { return pattern }
             return try word(token)

@@ -28,7 +28,7 @@ struct Compiled: Sendable {
             }
         }
     }
-    let evaluate: Evaluator
+    var evaluate: Evaluator
     /// The slots that the expression reads.
     let slots: Set<Slot>
     let text: String

@@ -109,6 +109,13 @@ final class Planner {
         return try compiler.compile(expression)
     }
 
+    /// Compiles the right side of an IN that a seek answers. It refuses what the condition itself would.
+    func compile(searchedList list: Expression) throws(GraphError) -> Compiled {
+        var compiled = try compile(list)
+        compiled.evaluate = ExpressionCompiler.requiringList(compiled.evaluate, ifParameter: list)
+        return compiled
+    }
+
     /// Compiles an expression of a command, which has no variables and no clauses.
     private func compile(constant expression: Expression) throws(GraphError) -> Compiled {
         let bound = try ExpressionBinder(context: context, names: [:]).bind(expression)

@@ -85,10 +85,14 @@ extension MatchPlanner {
         return nil
     }
 
+    func compile(idsOf seek: IDSeekCandidate) throws(GraphError) -> Compiled {
+        seek.mode.takesList ? try planner.compile(searchedList: seek.ids) : try planner.compile(seek.ids)
+    }
+
     mutating func add(_ seek: IDSeekCandidate, vertex: Int) throws(GraphError) {
         conditions[seek.condition].isSettled = true
         if seek.mode.takesEntities { planner.context.record(.entitySeek) }
-        planner.steps.append(.nodesByID(graph.vertices[vertex].slot, try planner.compile(seek.ids), seek.mode))
+        planner.steps.append(.nodesByID(graph.vertices[vertex].slot, try compile(idsOf: seek), seek.mode))
         try bind(vertex)
     }
 }

@@ -270,7 +270,7 @@ struct MatchPlanner {
             if let seek = idSeek(edge: edge), seek.isPreferred || takesAnyIDSeek {
                 conditions[seek.condition].isSettled = true
                 planner.steps.append(
-                    .relationshipsByID(graph.edges[edge].slot, try planner.compile(seek.ids), seek.mode))
+                    .relationshipsByID(graph.edges[edge].slot, try compile(idsOf: seek), seek.mode))
             } else if let seek = seek(edge: edge), seek.rowCount < limit {
                 try add(seek, graph.edges[edge].slot, of: graph.edges[edge].name)
             } else {

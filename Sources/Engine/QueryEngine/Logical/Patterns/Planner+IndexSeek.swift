@@ -272,7 +272,7 @@ extension MatchPlanner {
         switch candidate.probe {
         case .equal: probe = .equal
         case .search(let search, let operands): probe = .search(search, try planner.compile(operands))
-        case .list(let list): probe = .list(try planner.compile(list))
+        case .list(let list): probe = .list(try planner.compile(searchedList: list))
         case .prefix(let text): probe = .prefix(try planner.compile(text))
         case .range(let lower, let upper): probe = .range(try bound(lower), try bound(upper))
         }
