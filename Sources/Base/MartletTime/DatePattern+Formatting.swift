@@ -1,6 +1,12 @@
 package import GraphModel
 
 extension DatePattern {
+    /// So many letters ask for a whole name, and for its first letter.
+    private static let fullWidth: Int = 4
+    private static let narrowWidth: Int = 5
+    /// The Modified Julian Day of 1970-01-01.
+    private static let julianDayOfEpoch: Int64 = 40_587
+
     /// - Throws: `.argumentError` when the value lacks a field of the pattern.
     package func format(_ temporal: Temporal) throws(GraphError) -> String {
         try format(parts, of: temporal)
@@ -8,18 +14,28 @@ extension DatePattern {
 
     private func format(_ parts: [Part], of temporal: Temporal) throws(GraphError) -> String {
         var text = ""
+        var paddedWidth = 0
         for part in parts {
-            switch part {
-            case .literal(let scalar): text.unicodeScalars.append(scalar)
-            case .optional(let inner): text += (try? format(inner, of: temporal)) ?? ""
-            case .field(let field, let width):
-                guard let written = self.text(field, width, of: temporal) else {
-                    throw GraphError(.argumentError, "\(temporal) has no field \(field) for the format \(pattern)")
-                }
-                text += written
-            }
+            let width = exchange(&paddedWidth, with: 0)
+            if case .padding(let wanted) = part { paddedWidth = wanted }
+            let written = try format(part, of: temporal)
+            if width > 0 { text += String(repeating: " ", count: max(0, width - written.count)) }
+            text += written
         }
         return text
+    }
+
+    private func format(_ part: Part, of temporal: Temporal) throws(GraphError) -> String {
+        switch part {
+        case .literal(let scalar): return String(scalar)
+        case .optional(let inner): return (try? format(inner, of: temporal)) ?? ""
+        case .padding: return ""
+        case .field(let field, let width):
+            guard let written = text(field, width, of: temporal) else {
+                throw GraphError(.argumentError, "\(temporal) has no field \(field) for the format \(pattern)")
+            }
+            return written
+        }
     }
 
     private func text(_ field: Field, _ width: Int, of temporal: Temporal) -> String? {
@@ -29,6 +45,11 @@ extension DatePattern {
         guard let number = ofDate ?? ofTime else { return nil }
         if let names = Self.names(field, width) {
             let name = names[Int(number) - 1]
+            if field == .periodOfDay { return name }
+            if !isSimple, width == Self.narrowWidth { return String(name.prefix(1)) }
+            if !isSimple, field == .era, width == Self.fullWidth {
+                return number == 1 ? "Before Christ" : "Anno Domini"
+            }
             return width > 3 ? name : String(name.prefix(3))
         }
         switch field {
@@ -53,6 +74,7 @@ extension DatePattern {
         case .weekdayInMonth: return (date.day - 1) / 7 + 1
         case .weekday, .weekdayName: return Calendar.dayOfWeek(days)
         case .localWeekday: return LocalWeek.weekday(days)
+        case .modifiedJulianDay: return days + julianDayOfEpoch
         default: return nil
         }
     }
@@ -70,7 +92,22 @@ extension DatePattern {
         case .second: return seconds % 60
         case .fraction, .nanosecond: return fraction
         case .millisecond: return fraction / 1_000_000
+        case .millisecondOfDay: return nanoseconds / 1_000_000
+        case .nanosecondOfDay: return nanoseconds
+        case .periodOfDay: return period(hour: hour, minute: seconds / 60 % 60)
         default: return nil
+        }
+    }
+
+    /// The number of a period among its names.
+    private static func period(hour: Int64, minute: Int64) -> Int64 {
+        switch (hour, minute) {
+        case (0, 0): 1
+        case (12, 0): 2
+        case (6..<12, _): 3
+        case (12..<18, _): 4
+        case (18..<21, _): 5
+        default: 6
         }
     }
 
@@ -87,8 +124,18 @@ extension DatePattern {
         let numeric = offset == 0 ? "+00:00" : Zone.text(offset: offset)
         let compact = numeric.filter { $0 != ":" }
         let region = temporal.zone?.name
+        let localized = offset == 0 ? "GMT" : "GMT" + numeric
+        let english = abbreviation.flatMap { EnglishZoneName(abbreviation: $0, offsetSeconds: offset) }
         switch field {
-        case .zoneName where width > 3 && region != nil: return region
+        case .zoneName where width > 3 && region != nil: return english?.specific ?? region
+        case .genericZoneName:
+            return (width > 3 ? english?.generic : english?.shortGeneric) ?? region ?? Zone.text(offset: offset)
+        case .localizedOffset where width == 1 && offset != 0:
+            let minutes = offset % 3600 == 0 ? "" : numeric.dropFirst("+00".count)
+            return "GMT\(numeric.prefix(1))\(offset.magnitude / 3600)\(minutes)"
+        case .localizedOffset: return localized
+        case .compactOffset where !isSimple && width == Self.fullWidth: return localized
+        case .compactOffset where !isSimple && width == Self.narrowWidth: return offset == 0 ? "Z" : numeric
         case .zoneName where isSimple || region != nil: return abbreviation ?? (offset == 0 ? "UTC" : "GMT" + numeric)
         case .zoneName, .zoneID: return region ?? Zone.text(offset: offset)
         case .compactOffset: return compact

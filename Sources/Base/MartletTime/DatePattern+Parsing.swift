@@ -5,6 +5,8 @@ extension DatePattern {
     private struct Reading {
         var rest: Substring.UnicodeScalarView
         var zone: Zone
+        /// Whether a number needs all the digits of its pattern, and a name its capital letters.
+        var isStrict: Bool = false
         var numbers: [Field: Int64] = [:]
     }
 
@@ -21,11 +23,37 @@ extension DatePattern {
         return reading.zone.dateTime(LocalDateTime(days: days, nanoseconds: nanoseconds))
     }
 
+    /// Reads a whole text as Java's `DateTimeFormatter` does. A part is nil unless its fields are complete; the zone is then UTC.
+    ///
+    /// A day beyond the end of its month is the last one, and 24:00 is the start of the next day.
+    ///
+    /// - Throws: `.syntaxError`, as Neo4j has it, for a text that does not fit.
+    package func parseAll(_ text: String) throws(GraphError) -> (days: Int64?, nanoseconds: Int64?, zone: Zone) {
+        let misfit = GraphError(.syntaxError, "'\(text.prefix(60))' does not fit the format \(pattern)")
+        var reading = Reading(rest: text[...].unicodeScalars, zone: .utc, isStrict: true)
+        guard try read(parts, into: &reading), reading.rest.isEmpty else { throw misfit }
+        var numbers = reading.numbers
+        func has(_ fields: Field...) -> Bool { fields.contains { numbers[$0] != nil } }
+        let hasDayOfYear = has(.month) && has(.day) || has(.dayOfYear)
+        let hasWeekDate = has(.weekYear) && has(.week) && has(.localWeekday, .weekdayName)
+        let hasDate = has(.year) && hasDayOfYear || hasWeekDate
+        let hasTime = has(.hourFrom0To23, .hourFrom1To24) || has(.hourFrom0To11, .hourFrom1To12) && has(.halfOfDay)
+        let isEndOfDay = numbers[.hourFrom0To23] == 24
+        if isEndOfDay { numbers[.hourFrom0To23] = 0 }
+        while let day = numbers[.day], (29...31).contains(day), Self.days(numbers) == nil { numbers[.day] = day - 1 }
+        guard let days = Self.days(numbers), let nanoseconds = Self.nanoseconds(numbers),
+            !isEndOfDay || nanoseconds == 0
+        else { throw misfit }
+        if hasDate, let named = numbers[.weekdayName], named != Calendar.dayOfWeek(days) { throw misfit }
+        return (hasDate ? days + (isEndOfDay ? 1 : 0) : nil, hasTime ? nanoseconds : nil, reading.zone)
+    }
+
     /// Returns whether the text fits.
     private func read(_ parts: [Part], into reading: inout Reading) throws(GraphError) -> Bool {
         for (index, part) in parts.enumerated() {
             switch part {
             case .literal(let scalar): guard reading.rest.popFirst() == scalar else { return false }
+            case .padding: reading.rest = reading.rest.drop { $0 == " " }
             case .optional(let inner):
                 var attempt = reading
                 if (try? read(inner, into: &attempt)) == true { reading = attempt }
@@ -38,6 +66,7 @@ extension DatePattern {
             case .field(let field, let width):
                 // Only the width separates two numbers that touch.
                 let limit = Self.isNumber(parts.dropFirst(index + 1).first) ? width : Self.digitCountMaximum
+                let before = reading.rest
                 let number =
                     if let names = Self.names(field, width) {
                         Self.readName(among: names, from: &reading.rest)
@@ -45,10 +74,17 @@ extension DatePattern {
                         readNumber(field, width, limit: limit, from: &reading.rest)
                     }
                 guard let number else { return false }
+                let written = String(scalars: before[..<reading.rest.startIndex])
+                if reading.isStrict, !Self.isExact(written, as: field, width, number) { return false }
                 reading.numbers[field] = number
             }
         }
         return true
+    }
+
+    private static func isExact(_ written: String, as field: Field, _ width: Int, _ number: Int64) -> Bool {
+        guard let names = names(field, width) else { return written.utf8.count >= width }
+        return names[Int(number) - 1].hasPrefix(written)
     }
 
     private static func isNumber(_ part: Part?) -> Bool {

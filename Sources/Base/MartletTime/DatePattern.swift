@@ -26,9 +26,19 @@ package struct DatePattern {
         case numericOffset
         /// `+0100`
         case compactOffset
+        /// `GMT+1`
+        case localizedOffset
         case zoneName, zoneID
+        /// A zone's name that is the same in summer and winter.
+        case genericZoneName
+        case modifiedJulianDay, millisecondOfDay, nanosecondOfDay
+        /// `in the morning`
+        case periodOfDay
 
-        var isOfZone: Bool { [.isoOffset, .numericOffset, .compactOffset, .zoneName, .zoneID].contains(self) }
+        var isOfZone: Bool {
+            [.isoOffset, .numericOffset, .compactOffset, .localizedOffset, .zoneName, .zoneID, .genericZoneName]
+                .contains(self)
+        }
     }
 
     enum Part {
@@ -36,6 +46,8 @@ package struct DatePattern {
         case field(Field, width: Int)
         /// What stands in square brackets. It is left out where it does not fit.
         case optional([Part])
+        /// Spaces before the next part fill it to this width.
+        case padding(width: Int)
     }
 
     let pattern: String
@@ -44,14 +56,18 @@ package struct DatePattern {
 
     private static let widthMaximum = 9
 
-    private static let fields: [Unicode.Scalar: Field] = [
+    private static let commonFields: [Unicode.Scalar: Field] = [
         "G": .era, "y": .year, "u": .year, "Y": .weekYear, "Q": .quarter, "q": .quarter, "M": .month, "L": .month,
         "w": .week, "W": .weekOfMonth, "D": .dayOfYear, "d": .day, "F": .weekdayInMonth, "e": .localWeekday,
         "E": .weekdayName, "a": .halfOfDay, "H": .hourFrom0To23, "k": .hourFrom1To24, "K": .hourFrom0To11,
         "h": .hourFrom1To12, "m": .minute, "s": .second, "S": .fraction, "n": .nanosecond, "X": .isoOffset,
         "x": .numericOffset, "Z": .compactOffset, "z": .zoneName, "V": .zoneID,
     ]
-    private static let simpleFields = fields.merging(["u": .weekday, "S": .millisecond]) { $1 }
+    private static let fields = commonFields.merging([
+        "c": .localWeekday, "g": .modifiedJulianDay, "A": .millisecondOfDay, "N": .nanosecondOfDay, "B": .periodOfDay,
+        "O": .localizedOffset, "v": .genericZoneName,
+    ]) { $1 }
+    private static let simpleFields = commonFields.merging(["u": .weekday, "S": .millisecond]) { $1 }
 
     private static let months = [
         "January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November",
@@ -80,6 +96,7 @@ package struct DatePattern {
             case "]" where !isSimple:
                 guard count == 1, let start = optionalStart.take() else { throw invalid("has a ] without a [") }
                 parts[start...] = [.optional(Array(parts[start...]))]
+            case "p" where !isSimple: parts.append(.padding(width: count))
             case "a"..."z", "A"..."Z":
                 guard let field = (isSimple ? Self.simpleFields : Self.fields)[first], count <= Self.widthMaximum else {
                     throw invalid("has the unknown field \(first)")
@@ -101,6 +118,7 @@ package struct DatePattern {
         switch field {
         case .era: ["BC", "AD"]
         case .halfOfDay: ["AM", "PM"]
+        case .periodOfDay: ["midnight", "noon", "in the morning", "in the afternoon", "in the evening", "at night"]
         case .weekdayName: weekdays
         case .localWeekday where width > 2: weekdays.suffix(1) + weekdays.dropLast()
         case .month where width > 2: months

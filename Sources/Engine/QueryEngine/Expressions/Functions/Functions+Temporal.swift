@@ -18,14 +18,17 @@ extension Function {
         ]
         return [
             Function(
-                name, .temporal, ["value?": [.string, .map, .temporal]], .temporal,
-                "The \(sort.name) of a string, of a map of components or of another value; the current one of nothing.",
+                name, .temporal, ["value?": [.string, .map, .temporal], "pattern?": .string], .temporal,
+                "The \(sort.name) of a string, by a pattern as `format` has it or by ISO 8601, of a map of components or of another value; the current one of nothing.",
                 .either(
                     one: { frame, value throws(GraphError) in
                         try TemporalConstructor.make(value, sort, now: frame.statementInstant)
                     },
-                    more: { frame, _ throws(GraphError) in
-                        try TemporalConstructor.now(frame.statementInstant, .utc, sort)
+                    more: { frame, values throws(GraphError) in
+                        let now = frame.statementInstant
+                        if values.isEmpty { return try TemporalConstructor.now(now, .utc, sort) }
+                        guard let (text, pattern) = try textAndPattern(name, values) else { return .null }
+                        return try TemporalConstructor.parse(text, pattern: pattern, sort, now: now)
                     })),
             Function(
                 name + ".truncate", .temporal, ["unit": .string, "value?": .temporal, "components?": .map], .temporal,
@@ -88,21 +91,39 @@ extension Function {
 
     static let durationFunctions: [Function] = [
         Function(
-            "duration", .temporal, ["value": [.string, .map, .temporal]], .temporal,
-            "The duration of a string like P14DT16H12M or of a map of units.",
-            .unary { value throws(GraphError) in
-                switch value {
-                case .string(let text): return try ISOText.parse(text.text, .duration).value()
-                case .map(let map): return try DurationParts.duration(map)
-                case .temporal(let temporal) where temporal.content.sort == .duration: return value
-                default: throw wrong("duration", "a string or a map", value)
-                }
-            }),
+            "duration", .temporal, ["value": [.string, .map, .temporal], "pattern?": .string], .temporal,
+            "The duration of a string, like P14DT16H12M or by a pattern as `format` has it, or of a map of units.",
+            .either(
+                one: { _, value throws(GraphError) in
+                    switch value {
+                    case .null: return .null
+                    case .string(let text): return try ISOText.parse(text.text, .duration).value()
+                    case .map(let map): return try DurationParts.duration(map)
+                    case .temporal(let temporal) where temporal.content.sort == .duration: return value
+                    default: throw wrong("duration", "a string or a map", value)
+                    }
+                },
+                more: { _, values throws(GraphError) in
+                    guard let (text, pattern) = try textAndPattern("duration", values) else { return .null }
+                    return try DurationPattern(pattern).parse(text).value()
+                })),
         between("between", "in months, days and seconds") { between throws(GraphError) in try between.all() },
         between("inMonths", "in whole months") { between throws(GraphError) in try between.months() },
         between("inDays", "in whole days") { between throws(GraphError) in try between.days() },
         between("inSeconds", "in seconds") { between throws(GraphError) in try between.seconds() },
     ]
+
+    private static let patternByteCountMaximum: Int = 4096
+
+    /// The two arguments; nil if one is null.
+    private static func textAndPattern(_ name: String, _ values: [Value]) throws(GraphError) -> (String, String)? {
+        if values.contains(where: \.isNull) { return nil }
+        let pattern = try text(name, values[1])
+        guard pattern.utf8.count <= patternByteCountMaximum else {
+            throw GraphError(.argumentError, "\(name)() takes a pattern of at most \(patternByteCountMaximum) bytes")
+        }
+        return (try text(name, values[0]), pattern)
+    }
 
     private static func between(
         _ name: String, _ unit: String, _ body: @escaping @Sendable (DurationBetween) throws(GraphError) -> Value

@@ -113,7 +113,7 @@ enum TemporalArithmetic {
         case .float(let value): number = value
         default: throw GraphError(.typeError, "a duration is divided by a number, not by a \(divisor.kindName)")
         }
-        guard number != 0 else { throw GraphError(.arithmeticError, "/ by zero") }
+        guard number != 0 else { throw GraphError(.arithmeticError, "/ by zero").with(.divisionByZero) }
         return try DurationParts.scaled(months, days, seconds, nanoseconds) { $0 / number }
     }
 }

@@ -33,6 +33,23 @@ enum TemporalConstructor {
         }
     }
 
+    /// Reads a text by a pattern of Java's `DateTimeFormatter`.
+    static func parse(_ text: String, pattern: String, _ sort: Temporal.Sort, now: StatementInstant) throws(GraphError)
+        -> Value
+    {
+        let (days, nanoseconds, zone) = try DatePattern(pattern).parseAll(text)
+        switch (sort, days, nanoseconds) {
+        case (.localTime, _, let nanoseconds?): return try Temporal.localTime(nanoseconds: nanoseconds).value()
+        case (.time, _, let nanoseconds?):
+            return try Temporal.time(nanoseconds: nanoseconds, offsetSeconds: zone.offset(at: now.seconds)).value()
+        case (.dateTime, let days?, _):
+            return try zone.dateTime(LocalDateTime(days: days, nanoseconds: nanoseconds ?? 0)).value()
+        case (.date, let days?, _), (.localDateTime, let days?, _):
+            return try converted(LocalDateTime(days: days, nanoseconds: nanoseconds ?? 0).temporal, sort).value()
+        default: throw GraphError(.syntaxError, "the format \(pattern) lacks fields for a \(sort.name)")
+        }
+    }
+
     /// Converts a date or time to another sort. Parts that the new sort lacks are left out. A missing time becomes
     /// midnight, and a missing zone UTC.
     private static func converted(_ other: Temporal, _ sort: Temporal.Sort) throws(GraphError) -> Temporal {
