@@ -1,3 +1,5 @@
+internal import Synchronization
+
 /// The type of the coordinates of a VECTOR. The raw values are PackStream's markers, and are stored.
 package enum CoordinateType: UInt8, CaseIterable, Sendable {
     case integer8 = 0xC8
@@ -61,6 +63,19 @@ package enum CoordinateType: UInt8, CaseIterable, Sendable {
         }
         return coordinates.allSatisfy { $0.asDouble?.isFinite ?? false }
             ? .list(ListValue(coordinates, coordinateType: self)) : nil
+    }
+}
+
+extension ListValue {
+    private static let setsVectorsApart: Atomic<Bool> = Atomic(false)
+
+    /// From now on, in the whole process, a VECTOR is no list: it equals only vectors of its own type, and is one element.
+    package static func setVectorsApart() { setsVectorsApart.store(true, ordering: .relaxed) }
+
+    /// The type of a VECTOR that counts as no list; nil for lists.
+    @inline(__always)
+    package var typeApart: CoordinateType? {
+        coordinateType != nil && Self.setsVectorsApart.load(ordering: .relaxed) ? coordinateType : nil
     }
 }
 

@@ -3,7 +3,7 @@ package struct CypherType: Sendable, Equatable {
     /// In the order of a normalised union. Property type constraints store these numbers.
     package enum Kind: UInt32, CaseIterable, Sendable {
         case boolean, string, integer, float, date, localTime, zonedTime, localDateTime, zonedDateTime, duration, point
-        case node, relationship, map, list, bytes, path, vector, null
+        case node, relationship, map, list, bytes, path, vector, uuid, null
 
         package static let storable = allCases.prefix { $0 != .node }
 
@@ -30,7 +30,7 @@ package struct CypherType: Sendable, Equatable {
                 case .bytes: .bytes
                 case .point: .point
                 case .list(let list): list.coordinateType == nil ? .list : .vector
-                case .map: .map
+                case .map: value.uuid == nil ? .map : .uuid
                 case .node: .node
                 case .relationship: .relationship
                 case .path: .path
@@ -51,6 +51,28 @@ package struct CypherType: Sendable, Equatable {
     let kinds: UInt32
     /// The element types of the other lists that it has.
     let elements: [CypherType]
+    /// The other vectors that it has.
+    var vectors: [VectorShape] = []
+
+    /// nil stands for any.
+    struct VectorShape: Sendable, Equatable {
+        let coordinateType: CoordinateType?
+        let dimension: Int64?
+
+        /// A list that begins with null, which tells it from the literal of a type.
+        var literal: Value {
+            .list([.null, coordinateType.map { .string($0.name) } ?? .null, dimension.map(Value.integer) ?? .null])
+        }
+
+        static func matches(_ vector: ListValue, _ literal: Value) -> Bool {
+            guard case .list(let list) = literal, list.elements.count == 3, list.elements[0].isNull else {
+                return false
+            }
+            let (name, dimension) = (list.elements[1], list.elements[2])
+            return (name.isNull || name.scalarText == vector.coordinateType?.name)
+                && (dimension.isNull || dimension == .integer(Int64(vector.elements.count)))
+        }
+    }
 
     package static let nothing = CypherType([])
     package static let any = CypherType(Kind.allCases)
@@ -63,22 +85,32 @@ package struct CypherType: Sendable, Equatable {
         CypherType(kinds: Kind.null.bit, elements: [element])
     }
 
+    /// `VECTOR<type>(dimension)`, with null.
+    package static func vector(of type: CoordinateType?, dimension: Int64?) -> CypherType {
+        CypherType(
+            kinds: Kind.null.bit, elements: [], vectors: [VectorShape(coordinateType: type, dimension: dimension)])
+    }
+
     package var isNullable: Bool { kinds & Kind.null.bit != 0 }
-    package var notNull: CypherType { CypherType(kinds: kinds & ~Kind.null.bit, elements: elements) }
+    package var notNull: CypherType { CypherType(kinds: kinds & ~Kind.null.bit, elements: elements, vectors: vectors) }
 
     package func union(_ other: CypherType) -> CypherType {
-        CypherType(kinds: kinds | other.kinds, elements: elements + other.elements)
+        CypherType(kinds: kinds | other.kinds, elements: elements + other.elements, vectors: vectors + other.vectors)
     }
 
     /// The type as a constant of a query.
-    package var literal: Value { .list([.integer(Int64(kinds))] + elements.map(\.literal)) }
+    package var literal: Value { .list([.integer(Int64(kinds))] + elements.map(\.literal) + vectors.map(\.literal)) }
 
     /// Whether a value has the type that a ``literal`` stands for.
     package static func matches(_ value: Value, _ literal: Value) -> Bool {
         guard case .list(let parts) = literal, case .integer(let kinds)? = parts.elements.first else { return false }
         if kinds & Int64(Kind(of: value).bit) != 0 { return true }
-        guard case .list(let list) = value, list.coordinateType == nil else { return false }
-        return parts.elements.dropFirst().contains { type in list.elements.allSatisfy { matches($0, type) } }
+        guard case .list(let list) = value else { return false }
+        return parts.elements.dropFirst().contains { type in
+            if list.coordinateType != nil { return VectorShape.matches(list, type) }
+            guard case .list(let inner) = type, inner.elements.first?.isNull == false else { return false }
+            return list.elements.allSatisfy { matches($0, type) }
+        }
     }
 }
 
@@ -97,10 +129,11 @@ package struct PropertyType: Sendable, Equatable, CustomStringConvertible {
 
     package init?(_ type: CypherType) {
         let isStorable = type.elements.allSatisfy {
-            $0.elements.isEmpty && $0.kinds.nonzeroBitCount == 1 && $0.kinds & Self.scalars != 0
+            $0.elements.isEmpty && $0.vectors.isEmpty && $0.kinds.nonzeroBitCount == 1 && $0.kinds & Self.scalars != 0
         }
         rawValue = type.elements.reduce(type.notNull.kinds) { $0 | $1.kinds << 16 }
-        guard isStorable, type.isNullable, type.notNull.kinds & ~Self.scalars == 0, rawValue != 0 else { return nil }
+        guard isStorable, type.vectors.isEmpty, type.isNullable, type.notNull.kinds & ~Self.scalars == 0, rawValue != 0
+        else { return nil }
     }
 
     package func contains(_ property: Value) -> Bool {

@@ -262,6 +262,20 @@ public struct GraphError: Error, Sendable, Equatable, CustomStringConvertible {
     package var isOfReadOnlyAccess: Bool = false
     /// For ``ErrorCode/unavailable``: the id of the index that the commit needs, and this member is still populating.
     package var awaitedIndex: UInt32?
+    /// What has happened, where the code stands for several things. Drivers get it as a status of GQL.
+    package private(set) var condition: Condition?
+
+    package enum Condition: UInt8, Sendable {
+        case unexpectedInput, unexpectedEnd, undefinedVariable, unknownFunction
+        case divisionByZero, numberOutOfRange, mergeOfNull
+        case deletedEntity, nodeHasRelationships, duplicateKey
+    }
+
+    package func with(_ condition: Condition) -> GraphError {
+        var error = self
+        error.condition = condition
+        return error
+    }
 
     public init(_ code: ErrorCode, _ message: String, conflictingTransaction: TransactionID? = nil) {
         self.code = code

@@ -61,6 +61,8 @@ package struct VectorOptions: Sendable, Equatable {
                 }
                 similarity = known
             case "vector.quantization.enabled": isQuantized = try setting.boolean()
+            // Cypher 25's name. Any kind of quantization is the one that there is.
+            case "vector.quantization.type": isQuantized = try setting.string().lowercased() != "none"
             case "vector.hnsw.m": degree = try setting.integer(in: 1...512)
             case "vector.hnsw.ef_construction": efConstruction = try setting.integer(in: 1...3200)
             default: throw setting.unknown(["vector.dimensions"] + self.config.map(\.key))

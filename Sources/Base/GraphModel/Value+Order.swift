@@ -82,7 +82,8 @@ extension Value: Hashable {
                 let result = x.order(y, by: unit)
                 if result != 0 { return result }
             }
-            return three(a.elements.count, b.elements.count)
+            if a.elements.count != b.elements.count { return three(a.elements.count, b.elements.count) }
+            return three(a.typeApart?.rawValue ?? 0, b.typeApart?.rawValue ?? 0)
         case (.map(let a), .map(let b)):
             if a === b { return 0 }
             // By their sizes, then by all keys, and then by the values.

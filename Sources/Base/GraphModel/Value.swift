@@ -70,7 +70,7 @@ public enum Value: Sendable {
             }
         case .point: "Point"
         case .list: "List"
-        case .map: "Map"
+        case .map: uuid == nil ? "Map" : "UUID"
         case .node: "Node"
         case .relationship: "Relationship"
         case .path: "Path"

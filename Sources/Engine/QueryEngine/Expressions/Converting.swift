@@ -17,6 +17,11 @@ enum Converting {
         case .null, .string: return value
         case .integer, .float, .boolean, .temporal, .point: return .string(text(value))
         default:
+            if let text = value.uuid { return .string(text) }
+            if case .list(let list) = value, let type = list.coordinateType {
+                let coordinates = list.elements.map(text).joined(separator: ", ")
+                return .string("vector([\(coordinates)], \(list.elements.count), \(type.name))")
+            }
             throw GraphError(
                 .typeError, "toString() takes a string, number, boolean, date, time or point, not \(value.kindName)")
         }

@@ -47,7 +47,7 @@ extension Function {
                 try Converting.boolean(value)
             },
             Family(
-                kind: "String", takes: [.integer, .float, .string, .boolean, .temporal, .point], gives: .string
+                kind: "String", takes: [.integer, .float, .string, .boolean, .temporal, .point, .uuid], gives: .string
             ) { value throws(GraphError) in try Converting.string(value) },
         ].flatMap(\.functions)
         // Names in earlier versions of Cypher.

@@ -16,9 +16,10 @@ struct TypeSet: OptionSet, Sendable, Hashable {
     static let temporal = TypeSet(rawValue: 512)
     static let point = TypeSet(rawValue: 1024)
     static let bytes = TypeSet(rawValue: 2048)
+    static let uuid = TypeSet(rawValue: 4096)
 
     static let number: TypeSet = [.integer, .float]
-    static let any = TypeSet(rawValue: 4095)
+    static let any = TypeSet(rawValue: 8191)
 
     /// The type of a value; for null all types, because null is accepted everywhere.
     init(_ value: Value) {
@@ -32,7 +33,7 @@ struct TypeSet: OptionSet, Sendable, Hashable {
         case .temporal: self = .temporal
         case .point: self = .point
         case .list: self = .list
-        case .map: self = .map
+        case .map: self = value.uuid == nil ? .map : .uuid
         case .node: self = .node
         case .relationship: self = .relationship
         case .path: self = .path
@@ -55,7 +56,7 @@ struct TypeSet: OptionSet, Sendable, Hashable {
     private static let names: [(TypeSet, String)] = [
         (.boolean, "BOOLEAN"), (.integer, "INTEGER"), (.float, "FLOAT"), (.string, "STRING"), (.list, "LIST"),
         (.map, "MAP"), (.node, "NODE"), (.relationship, "RELATIONSHIP"), (.path, "PATH"), (.temporal, "TEMPORAL"),
-        (.point, "POINT"), (.bytes, "BYTES"),
+        (.point, "POINT"), (.bytes, "BYTES"), (.uuid, "UUID"),
     ]
 
     /// The types as signatures show them: `INTEGER | FLOAT`, `ANY`.
