@@ -66,7 +66,7 @@ import Testing
     }
 
     @Test(arguments: [
-        "9223372036854775808", "0xFFFFFFFFFFFFFFFF", "0o9", "0x", "1e400", "12ab", "'\\q'", "'\\u12'", "`", "'x",
+        "9223372036854775808", "0xFFFFFFFFFFFFFFFF", "0o9", "0x", "1e400", "12ab", "'\\u12'", "`", "'x",
         "/* x",
     ])
     func malformedLiteralsAreErrors(text: String) {
@@ -102,7 +102,7 @@ import Testing
     @Test func operatorsBindAsTheManualSays() throws {
         guard case .or(_, let right) = try expression("a OR b AND NOT c = d"), case .and(_, let negated) = right.kind,
             case .not(let compared) = negated.kind, case .compare = compared.kind,
-            case .comparisonChain(_, let links)? = SharedOperand(.init(try expression("1 < a <= 3"), at: 0)),
+            case .comparisonChain(_, let links)? = ExpressionForm(.init(try expression("1 < a <= 3"), at: 0)),
             links.count == 2,
             case .compare(.less, _, _) = links[0].kind, case .compare(.lessOrEqual, _, _) = links[1].kind,
             case .arithmetic(.add, _, let product) = try expression("1 + 2 * 3 ^ 2"),

@@ -13,10 +13,13 @@ package enum Intrinsic: String {
     /// The values that name the same entity as an element id. Not the parser writes it, but the engine.
     case spellings = "spellings of id"
 
-    // The nodes of ``SharedOperand``. No plan has them.
+    // The nodes of ``ExpressionForm``. No plan has them.
     case comparisonChain = "comparison chain"
     case extendedCase = "extended case"
     case labelTest = "label test"
+    case allReduce = "all reduce"
+    case propertyExists = "property exists"
+    case interpolation = "interpolated string"
     case subject = "the subject"
 
     func call(_ arguments: Expression...) -> Expression.Kind { call(arguments) }

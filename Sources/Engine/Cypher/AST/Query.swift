@@ -15,7 +15,7 @@ public struct Query: Sendable {
     public let statement: Statement
     /// The bytes of the query, to find line and column of an error. Without the strings when it changes users.
     public let source: [UInt8]
-    /// Whether it begins with `CYPHER 25`.
+    /// Whether it is Cypher 25, by its prefix or by default.
     package var isCypher25 = false
     package var directives: [Directive] = []
     /// The names in its USE clauses.

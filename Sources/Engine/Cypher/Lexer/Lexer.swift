@@ -6,6 +6,8 @@ struct Lexer {
     /// The same bytes as an array, for error messages.
     private let source: [UInt8]
     private var index = 0
+    /// The interpolated strings around this place, the innermost last. The count is of the open braces in its expression.
+    private var openStrings: [(quote: UInt8, start: Int, braceCount: Int)] = []
 
     private init(_ bytes: UnsafeBufferPointer<UInt8>, _ source: [UInt8]) {
         self.bytes = bytes
@@ -99,6 +101,12 @@ struct Lexer {
         let start = index
         guard index < bytes.count else { return Token(kind: .end, keyword: .none, start: start, end: start) }
         let byte = bytes[index]
+        if !openStrings.isEmpty, let piece = try textPiece() { return piece }
+        if byte | 0x20 == UInt8(ascii: "s"), peek(1) == UInt8(ascii: "'") || peek(1) == UInt8(ascii: "\"") {
+            index += 1
+            openStrings.append((quote: peek(), start: index, braceCount: 0))
+            return Token(kind: .interpolation, keyword: .none, start: start, end: index)
+        }
         if Self.isWordStart(byte) {
             if isAtArrowDash {
                 index += 3
@@ -110,6 +118,7 @@ struct Lexer {
             return Token(
                 kind: .word, keyword: KeywordTable.shared.keyword(bytes, start, index), start: start, end: index)
         }
+        if Self.isDigit(byte), start > 0, bytes[start - 1] == UInt8(ascii: "$") { return parameterName() }
         if Self.isDigit(byte) || (byte == UInt8(ascii: ".") && Self.isDigit(peek(1))) { return try number() }
         switch byte {
         case UInt8(ascii: "'"), UInt8(ascii: "\""):
@@ -127,6 +136,38 @@ struct Lexer {
         }
         index += length
         return Token(kind: kind, keyword: .none, start: start, end: index)
+    }
+
+    /// The name of a parameter may begin with a digit.
+    private mutating func parameterName() -> Token {
+        let start = index
+        while isAtWordPart { index += 1 }
+        let isNumber = bytes[start..<index].allSatisfy(Self.isDigit)
+        return Token(kind: isNumber ? .integer : .word, keyword: .none, start: start, end: index)
+    }
+
+    /// Reads the next text of the innermost interpolated string; nil within one of its expressions.
+    private mutating func textPiece() throws(GraphError) -> Token? {
+        let innermost = openStrings.count - 1
+        let (quote, opening, braceCount) = openStrings[innermost]
+        guard index == opening || peek() == UInt8(ascii: "}") && braceCount == 0 else {
+            if peek() == UInt8(ascii: "{") { openStrings[innermost].braceCount += 1 }
+            if peek() == UInt8(ascii: "}") { openStrings[innermost].braceCount -= 1 }
+            return nil
+        }
+        let start = index
+        index += 1
+        while index < bytes.count, peek() != quote, peek() != UInt8(ascii: "{") {
+            index += peek() == UInt8(ascii: "\\") ? 2 : 1
+        }
+        guard index < bytes.count else {
+            throw .syntax(
+                "this string is never closed with \(Character(Unicode.Scalar(quote)))", at: opening, in: source)
+        }
+        let isLast = peek() == quote
+        if isLast { openStrings.removeLast() }
+        index += 1
+        return Token(kind: isLast ? .lastTextPiece : .textPiece, keyword: .none, start: start, end: index)
     }
 
     /// Throws when a character beyond ASCII is no letter, such as a long dash. Names must begin with a letter.

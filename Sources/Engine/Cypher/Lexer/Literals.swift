@@ -48,12 +48,16 @@ enum Literals {
         return value
     }
 
+    enum Escapes {
+        case usual
+        /// A backslash that begins no escape is an error.
+        case ofCypher18
+        /// `\/`, `` \` `` and `\U` are none.
+        case ofNeo4j
+    }
+
     /// The text of a string with its escapes resolved. A backslash that begins none stays, as in `\d+` or `C:\Users`.
-    ///
-    /// - Parameter refusesUnknownEscapes: Whether such a backslash is an error, as it is in the dialect of 1.8.
-    static func string(
-        _ token: Token, _ source: [UInt8], refusesUnknownEscapes: Bool = false
-    ) throws(GraphError) -> String {
+    static func string(_ token: Token, _ source: [UInt8], _ escapes: Escapes = .usual) throws(GraphError) -> String {
         let inner = source[(token.start + 1)..<(token.end - 1)]
         guard inner.contains(UInt8(ascii: "\\")) else { return String(decoding: inner, as: UTF8.self) }
         var content: [UInt8] = []
@@ -69,6 +73,7 @@ enum Literals {
             let escape = source[index]
             index += 1
             switch escape {
+            case _ where escapes == .ofNeo4j && "/`U".utf8.contains(escape): content += [byte, escape]
             case UInt8(ascii: "n"): content.append(10)
             case UInt8(ascii: "t"): content.append(9)
             case UInt8(ascii: "r"): content.append(13)
@@ -80,7 +85,9 @@ enum Literals {
                 UInt8(ascii: "U")
             where inner[index...].prefix(longEscapeDigitCount).count(where: isHexDigit) == longEscapeDigitCount:
                 content.append(contentsOf: try unicode(escape, &index, inner.endIndex, source))
-            case _ where refusesUnknownEscapes:
+            case UInt8(ascii: "{") where token.kind != .string, UInt8(ascii: "}") where token.kind != .string:
+                content.append(escape)
+            case _ where escapes == .ofCypher18:
                 let message = "unknown escape \\\(Character(Unicode.Scalar(escape))) in a string: \\\\ is one backslash"
                 throw .syntax(message, at: index - 2, in: source)
             default: content += [byte, escape]

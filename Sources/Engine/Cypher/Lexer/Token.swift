@@ -7,6 +7,10 @@ struct Token: Equatable {
         /// A name in back-quotes. It is never a keyword.
         case quotedName
         case integer, float, string
+        /// The `s` of `s'a{x}b'`. A `textPiece` and the tokens of an expression follow in turn, and then the last piece.
+        case interpolation
+        /// With the quote or the brace at each of its ends.
+        case textPiece, lastTextPiece
         case end
         case openParenthesis, closeParenthesis, openBracket, closeBracket, openBrace, closeBrace
         case comma, dot, twoDots, colon, semicolon, bar, twoBars, ampersand
@@ -24,7 +28,7 @@ struct Token: Equatable {
         switch kind {
         case .word, .quotedName: "a name"
         case .integer, .float: "a number"
-        case .string: "a string"
+        case .string, .interpolation, .textPiece, .lastTextPiece: "a string"
         case .end: "the end of the query"
         case .openParenthesis: "("
         case .closeParenthesis: ")"

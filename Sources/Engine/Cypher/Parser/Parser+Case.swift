@@ -29,7 +29,7 @@ extension Parser {
         }
         let choice = try bounded(.conditional(subject: nil, branches: tested, otherwise: otherwise), at: offset)
         guard let subject else { return choice }
-        return try bounded(SharedOperand.extendedCase(subject: subject, choice: choice).kind, at: offset)
+        return try bounded(ExpressionForm.extendedCase(subject: subject, choice: choice).kind, at: offset)
     }
 
     /// Parses a value that the subject must equal, or the right half of a predicate.

@@ -39,6 +39,7 @@ extension Parser {
             position += 1
             return try projectingClauses(isReturn: true, offset)
         case .call: return try callClause(offset)
+        case .show where isCypher25: return try showClause()
         case .load: return [clause(.call(try loadCSV()))]
         default: break
         }
@@ -275,7 +276,7 @@ extension Parser {
     /// Parses what stands between WITH or RETURN and the order.
     mutating func columns(needsAliases: Bool) throws(GraphError) -> Projection {
         let isDistinct = acceptPrefix(.distinct)
-        if isCypher25, !isDistinct, !isNext(.openParenthesis, 1) { _ = acceptPrefix(.all) }
+        if isCypher25, !isDistinct, !isQuantifierNext { _ = acceptPrefix(.all) }
         var includesAll = false
         var items: [Projection.Item] = []
         repeat {
@@ -318,6 +319,7 @@ extension Parser {
 
     private mutating func projectionItem(needsAlias: Bool) throws(GraphError) -> Projection.Item {
         let start = current.start
+        let followsAll = tokens[position - 1].keyword == .all
         let item = try expression()
         if accept(.as) {
             return .init(expression: item, name: try alias("an alias"), hasAlias: true)
@@ -326,7 +328,9 @@ extension Parser {
             // In the statement's result, `(n)` and `+n` are named as they are written.
             let isBare =
                 source[start] != UInt8(ascii: "(") && (source[start] != UInt8(ascii: "+") || dialect == .cypher18)
-            if isBare || needsAlias || depth > 0 { return .init(expression: item, name: name, hasAlias: false) }
+            if isBare || needsAlias || followsAll || depth > 0 {
+                return .init(expression: item, name: name, hasAlias: false)
+            }
         }
         if needsAlias, item.projectedVariable == nil {
             throw fail("an expression in WITH needs a name: add AS name", at: start)

@@ -5,13 +5,33 @@ extension Parser {
     /// Parses `SHOW … YIELD … WHERE … RETURN …` or the same with TERMINATE; nil when another statement begins here.
     mutating func command() throws(GraphError) -> QueryBody? {
         guard dialect == .cypher9, isNext(.show) || isNext(.terminate) else { return nil }
-        let offset = current.start
+        let (offset, start) = (current.start, position)
         var clauses: [Clause] = []
         while isNext(.show) || isNext(.terminate) { clauses += try commandClauses(isFirst: clauses.isEmpty) }
         let returnOffset = current.start
         let returned = accept(.return) ? try projection(needsAliases: false) : .all
+        if isCypher25, !isNext(Token.Kind.end), !isNext(.semicolon) {
+            // It is the first clause of a query.
+            position = start
+            return nil
+        }
         clauses.append(Clause(kind: .return(returned.inYieldOrder), offset: returnOffset))
         return QueryBody(branches: [clauses], unionIsDistinct: true, offset: offset, text: text(from: offset))
+    }
+
+    /// Parses SHOW among other clauses, as Cypher 25 allows for what describes the statement's own database and server.
+    mutating func showClause() throws(GraphError) -> [Clause] {
+        let offset = current.start
+        let clauses = try commandClauses(isFirst: true)
+        let nouns = ["INDEX", "CONSTRAINT", "FUNCTION", "PROCEDURE", "SETTING", "TRANSACTION"]
+        guard case .call(let call) = clauses[0].kind, call.yields != nil,
+            call.command.contains(where: { nouns.contains(where: $0.uppercased().hasPrefix) })
+        else {
+            throw fail(
+                "beside other clauses SHOW needs YIELD, and takes INDEXES, CONSTRAINTS, FUNCTIONS, PROCEDURES, SETTINGS or TRANSACTIONS",
+                at: offset)
+        }
+        return clauses
     }
 
     private mutating func commandClauses(isFirst: Bool) throws(GraphError) -> [Clause] {

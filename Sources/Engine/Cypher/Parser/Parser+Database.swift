@@ -5,6 +5,7 @@ extension Parser {
     /// Parses `USE name`, if it comes next. Which names exist is known only when the statement runs.
     mutating func useClause() throws(GraphError) {
         guard dialect == .cypher9, accept(.use) else { return }
+        if isWord("GRAPH"), ahead(1).namesDatabase(in: source) { position += 1 }
         usedDatabases.insert(try dottedName())
     }
 

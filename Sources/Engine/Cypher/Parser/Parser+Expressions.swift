@@ -97,7 +97,7 @@ extension Parser {
             links.append(try bounded(.compare(comparison, .subject(at: offset), right), at: offset))
         }
         guard let offset = links.first?.offset else { return first }
-        return try bounded(SharedOperand.comparisonChain(first: first, links: links).kind, at: offset)
+        return try bounded(ExpressionForm.comparisonChain(first: first, links: links).kind, at: offset)
     }
 
     /// Parses IS NULL, IN, =~, STARTS WITH and similar predicates.

@@ -34,7 +34,6 @@ extension Parser {
         guard dialect == .cypher9, isWord("GROUP"), isNext(.by, 1) else { return .implicit }
         position += 2
         if !isNext(.openParenthesis, 1), accept(.all) { return .all }
-        if columns.includesAll { throw fail("GROUP BY with keys cannot follow *: name the columns") }
         if isNext(.openParenthesis), isNext(.closeParenthesis, 1) {
             position += 2
             return .listed([])
@@ -80,8 +79,13 @@ private struct ExplicitGrouping {
     }
 
     mutating func rewrite(_ written: Projection) throws(GraphError) -> Projection {
-        let items = try written.items.map { item throws(GraphError) in
+        var items = try written.items.map { item throws(GraphError) in
             Projection.Item(expression: try rewrite(item.expression, hidden: []), name: item.name, hasAlias: true)
+        }
+        if written.includesAll {
+            // `*` stands for the variables among the keys.
+            let variables = keys.filter { key in key.value.isVariable && !items.contains { $0.name == key.name } }
+            items = Projection(variables.sorted { $0.name < $1.name }).items + items
         }
         let order = try written.order.map { key throws(GraphError) in
             key.with(try rewrite(key.expression, hidden: aliases))

@@ -41,7 +41,7 @@ extension Parser {
             return try bounded(labels.condition(onNode: subject).kind, at: offset)
         }
         let condition = labels.condition(onNode: .subject(at: subject.offset))
-        return try bounded(SharedOperand.labelTest(subject: subject, condition: condition).kind, at: offset)
+        return try bounded(ExpressionForm.labelTest(subject: subject, condition: condition).kind, at: offset)
     }
 
     private mutating func alternatives(_ takesBar: Bool) throws(GraphError) -> LabelExpression {

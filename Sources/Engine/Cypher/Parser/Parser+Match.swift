@@ -29,7 +29,9 @@ extension Parser {
     /// Whether what follows MATCH begins so many tokens ahead. No clause begins in one of these ways.
     func beginsPatterns(_ distance: Int) -> Bool {
         let namesPath = isName(distance) && !isNext(.match, distance) && isNext(.equal, distance + 1)
-        let prefixes = ["REPEATABLE", "DIFFERENT", "ALL", "ANY", "SHORTEST"] + PathMode.allCases.map(\.keyword)
+        let prefixes =
+            ["REPEATABLE", "DIFFERENT", "ALL", "ANY", "SHORTEST", "SHORTESTPATH", "ALLSHORTESTPATHS"]
+            + PathMode.allCases.map(\.keyword)
         return isNext(.openParenthesis, distance) || namesPath || prefixes.contains { isWord($0, distance) }
     }
 

@@ -69,7 +69,7 @@ extension Parser {
         guard isNext(keyword) else { return false }
         guard isDeclaredKeyword else { return true }
         switch ahead(1).kind {
-        case .integer, .float, .string, .quotedName, .dollar, .openParenthesis: return true
+        case .integer, .float, .string, .interpolation, .quotedName, .dollar, .openParenthesis: return true
         case .word: break
         default: return false
         }

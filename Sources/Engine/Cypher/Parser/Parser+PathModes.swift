@@ -26,9 +26,8 @@ extension Parser {
         if let written, written != .walk {
             throw fail("REPEATABLE ELEMENTS contradicts \(written.keyword): leave out one of them", at: part.offset)
         }
-        guard part.selector == nil, part.shortest == .none else {
-            throw fail(
-                "REPEATABLE ELEMENTS takes no selector and no shortestPath(): sort by length(p)", at: part.offset)
+        guard part.shortest == .none else {
+            throw fail("REPEATABLE ELEMENTS takes no shortestPath(): write SHORTEST 1", at: part.offset)
         }
         for relationship in part.relationships where relationship.length != nil && relationship.length?.maximum == nil {
             throw fail(

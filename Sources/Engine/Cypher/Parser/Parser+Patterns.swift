@@ -29,13 +29,17 @@ extension Parser {
         if isShortest() { return try applyModes(to: try shortest(pathVariable, offset), nil, allowsRepeats) }
         let (selector, mode) = try pathPrefix()
         var part =
-            isNext(.openParenthesis) && parenthesisHoldsPath() && !beginsRepetition()
+            beginsPathInParentheses()
             ? try parenthesizedPath(pathVariable, offset) : try chain(pathVariable, offset)
         if selector != nil, part.shortest != .none {
             throw fail("a path has either a selector or shortestPath(), not both", at: offset)
         }
         part.selector = selector
         return try applyModes(to: part, mode, allowsRepeats)
+    }
+
+    private func beginsPathInParentheses() -> Bool {
+        isNext(.openParenthesis) && parenthesisHoldsPath() && !beginsRepetition()
     }
 
     /// A whole path in parentheses: `(a-->b)`, `(p = (a)-->(b) WHERE …)`.
@@ -48,7 +52,9 @@ extension Parser {
             position += 1
         }
         var part = try nested { parser throws(GraphError) in
-            parser.isShortest() ? try parser.shortest(pathVariable, offset) : try parser.chain(pathVariable, offset)
+            if parser.isShortest() { return try parser.shortest(pathVariable, offset) }
+            return parser.beginsPathInParentheses()
+                ? try parser.parenthesizedPath(pathVariable, offset) : try parser.chain(pathVariable, offset)
         }
         part.conditions += try innerCondition()
         try expect(.closeParenthesis)

@@ -7,19 +7,25 @@ extension Parser {
     /// A version chooses the language. Those of Neo4j 5 and later stand for openCypher. Options would choose how a
     /// statement is planned and run: they are read, and the engine chooses for itself.
     mutating func prefix() throws(GraphError) {
+        // A tool may put one before a statement that has its own.
+        while try onePrefix() {}
+    }
+
+    private mutating func onePrefix() throws(GraphError) -> Bool {
         let hasVersion = isNext(.float, 1) || isNext(.integer, 1)
-        guard isNext(.cypher), hasVersion || isNext(.word, 1) else { return }
+        guard isNext(.cypher), hasVersion || isNext(.word, 1) else { return false }
         position += 1
         if hasVersion {
             let version = text(current)
             switch version {
-            case "1.6", "1.7", "1.8": dialect = .cypher18
+            case "1.6", "1.7", "1.8": (dialect, isCypher25) = (.cypher18, false)
             case "5", "9", "25": (dialect, isCypher25) = (.cypher9, version == "25")
             default: throw fail("unknown version \(version); known are 1.6, 1.7, 1.8, 5, 9 and 25")
             }
             position += 1
         }
         while isOption(0) { try option() }
+        return true
     }
 
     private func isOption(_ count: Int) -> Bool { isNext(.word, count) && isNext(.equal, count + 1) }

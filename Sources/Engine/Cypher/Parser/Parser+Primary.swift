@@ -17,8 +17,8 @@ extension Parser {
             return Expression(.literal(.float(try Literals.float(token, source))), at: offset)
         case .string:
             position += 1
-            let text = try Literals.string(token, source, refusesUnknownEscapes: dialect == .cypher18)
-            return Expression(.literal(.string(text)), at: offset)
+            return Expression(.literal(.string(try Literals.string(token, source, escapes))), at: offset)
+        case .interpolation where dialect == .cypher9: return try interpolation()
         case .word, .quotedName:
             if dialect == .cypher18, mayBeginPattern(), let pattern = patternExpression(offset) { return pattern }
             return try word(token)
@@ -101,7 +101,7 @@ extension Parser {
     }
 
     /// Whether `all(x IN list WHERE …)` comes next. In `count(ALL (x IN list))` the word is the opposite of DISTINCT.
-    private var isQuantifierNext: Bool {
+    var isQuantifierNext: Bool {
         guard isNext(.all), isBinding(2) else { return false }
         var (count, depth) = (2, 1)
         while depth > 0, !isNext(Token.Kind.end, count) {
@@ -124,7 +124,11 @@ extension Parser {
         if !isDistinct, Expression.aggregateNames.contains(function), !isQuantifierNext { _ = acceptPrefix(.all) }
         var arguments: [Expression] = []
         if !isNext(.closeParenthesis) {
-            arguments = try list { parser throws(GraphError) in try parser.expression() }
+            arguments = try list { parser throws(GraphError) in
+                // SIGNED INTEGER is another name of INTEGER.
+                if function == "vector", parser.isWord("INTEGER", 1) { _ = parser.acceptWord("SIGNED") }
+                return try parser.expression()
+            }
         }
         try expect(.closeParenthesis)
         if let aggregate = try collectingAggregate(function, isDistinct: isDistinct, arguments, offset) {
@@ -148,7 +152,7 @@ extension Parser {
     private mutating func trim(_ offset: Int) throws(GraphError) -> Expression {
         var name = "trim"
         // A variable may have one of these names.
-        if [.word, .quotedName, .string, .dollar].contains(ahead(1).kind) {
+        if [.word, .quotedName, .string, .interpolation, .dollar].contains(ahead(1).kind) {
             name =
                 ["BOTH": "btrim", "LEADING": "ltrim", "TRAILING": "rtrim"].first { acceptWord($0.key) }?.value ?? name
         }

@@ -28,7 +28,8 @@ extension Parser {
                 action: .create(name: nil, .index, on: .label(label), keys: keys, ifNotExists: false), offset: offset,
                 hasLegacySyntax: true)
         }
-        let hasName = !(isNext(.for) || isNext(.on) || isNext(.if) && isNext(.not, 1))
+        let isNamedFor = isNext(.for) && (isNext(.for, 1) || isNext(.if, 1))
+        let hasName = isNamedFor || !(isNext(.for) || isNext(.on) || isNext(.if) && isNext(.not, 1))
         let isParameter = accept(.dollar)
         let name = hasName ? try symbolicName("a name") : nil
         let ifNotExists = accept(.if)

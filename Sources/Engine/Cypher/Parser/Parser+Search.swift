@@ -49,9 +49,6 @@ extension Parser {
                     field: "score", variable: try name("a variable for the score"), offset: tokens[position - 1].start))
         }
         let outer = try earlierCondition + filter()
-        if isOptional, let clause = outer.first {
-            throw fail("in an OPTIONAL MATCH, write the WHERE inside the parentheses of SEARCH", at: clause.offset)
-        }
 
         // The pattern and its filter stand twice in the result, so each SEARCH inside them doubles its size.
         guard searchOffsets.reversed().prefix(while: { $0 > start }).count <= Self.innerSearchCountMaximum else {
@@ -82,11 +79,18 @@ extension Parser {
         let call = ProcedureCall(
             name: isFullText ? ProcedureCall.fullTextSearch : ProcedureCall.vectorSearch, arguments: arguments,
             yields: yields, offset: offset)
-        return [
-            Clause(kind: .call(call), offset: offset, isOptional: isOptional),
-            Clause(kind: .match(parts, optional: isOptional), offset: start),
+        // With a WHERE outside, a hit may be dropped. The row then stays only once, and only if all are.
+        let isOptionalAsWhole = isOptional && !outer.isEmpty
+        let clauses = [
+            Clause(kind: .call(call), offset: offset, isOptional: isOptional && !isOptionalAsWhole),
+            Clause(kind: .match(parts, optional: isOptional && !isOptionalAsWhole), offset: start),
             Clause(kind: .filter(condition), offset: offset),
         ]
+        guard isOptionalAsWhole else { return clauses }
+        let whole = QueryBody(
+            branches: [clauses + [Clause(kind: .return(.all), offset: offset)]], unionIsDistinct: true, offset: start,
+            text: text(from: start), depth: deepest)
+        return [Clause(kind: .subquery(whole, imports: ["*"]), offset: start, isOptional: true)]
     }
 }
 

@@ -1,6 +1,6 @@
 internal import GraphModel
 
-// Functions that are short for other expressions. The tree has those.
+// Functions whose arguments are no plain expressions, and strings with expressions in them.
 extension Parser {
     /// Parses the arguments of such a function, whose name and parenthesis have been read; nil for any other function.
     /// Not inlined, so that nested calls take little stack.
@@ -15,11 +15,6 @@ extension Parser {
     }
 
     /// `allReduce(total = initial, x IN list | step, condition)`: whether the condition holds after each step.
-    ///
-    /// It is a `reduce` over pairs of the total and the verdict so far. After a false verdict nothing more is computed.
-    ///
-    ///     reduce(pair = [initial, true], x IN list | CASE pair[1] WHEN false THEN pair ELSE
-    ///         head([total IN [pair[0]] | head([total IN [step] | [total, pair[1] AND condition]])]) END)[1]
     private mutating func allReduce(_ offset: Int) throws(GraphError) -> Expression {
         let total = try name("an accumulator")
         try expect(.equal)
@@ -33,39 +28,36 @@ extension Parser {
         try expect(.comma)
         let condition = try expression()
         try expect(.closeParenthesis)
-
-        func make(_ kind: Expression.Kind) -> Expression { Expression(kind, at: offset) }
-        func binding(to value: Expression, in body: Expression) -> Expression {
-            let results = make(
-                .listComprehension(variable: total, list: make(.list([value])), predicate: nil, result: body))
-            return make(.function("head", distinct: false, [results]))
-        }
-        let pairName = "  total and verdict"
-        let pair = make(.variable(pairName))
-        let totalIndex = make(.literal(.integer(0)))
-        let verdictIndex = make(.literal(.integer(1)))
-        let verdict = make(.subscripted(pair, verdictIndex))
-        let nextPair = make(.list([make(.variable(total)), make(.and(verdict, condition))]))
-        let stepped = binding(to: make(.subscripted(pair, totalIndex)), in: binding(to: step, in: nextPair))
-        let hasFailed = Expression.Branch(condition: make(.literal(.boolean(false))), result: pair)
-        let lastPair = make(
-            .reduce(
-                accumulator: pairName, initial: make(.list([initial, make(.literal(.boolean(true)))])),
-                variable: element, list: list,
-                result: make(.conditional(subject: verdict, branches: [hasFailed], otherwise: stepped))))
-        return try bounded(.subscripted(lastPair, verdictIndex), at: offset)
+        let result = Expression(.list([step, condition]), at: offset)
+        let loop = Expression(
+            .reduce(accumulator: total, initial: initial, variable: element, list: list, result: result), at: offset)
+        return try bounded(ExpressionForm.allReduce(loop: loop).kind, at: offset)
     }
 
-    /// `property_exists(n, key)` is `CASE WHEN n IS NOT NULL THEN n.key IS NOT NULL END`.
+    /// `property_exists(n, key)`
     private mutating func propertyExists(_ offset: Int) throws(GraphError) -> Expression {
-        func make(_ kind: Expression.Kind) -> Expression { Expression(kind, at: offset) }
         let entity = Expression(.variable(try variable()), at: tokens[position - 1].start)
         try expect(.comma)
-        let property = make(.property(entity, key: try symbolicName("the key of a property"), missing: .byDialect))
+        let key = try symbolicName("the key of a property")
         try expect(.closeParenthesis)
-        let branch = Expression.Branch(
-            condition: make(.not(make(.isNull(entity)))), result: make(.not(make(.isNull(property)))))
-        return make(.conditional(subject: nil, branches: [branch], otherwise: nil))
+        let property = Expression(.property(entity, key: key, missing: .byDialect), at: offset)
+        return Expression(ExpressionForm.propertyExists(property: property).kind, at: offset)
+    }
+
+    /// `s'text {expression} text'`
+    @inline(never)
+    mutating func interpolation() throws(GraphError) -> Expression {
+        let offset = current.start
+        try expect(.interpolation)
+        var parts: [Expression] = []
+        while true {
+            let piece = current
+            guard accept(.textPiece) || accept(.lastTextPiece) else { throw expected("\"}\"") }
+            parts.append(Expression(.literal(.string(try Literals.string(piece, source, escapes))), at: piece.start))
+            if piece.kind == .lastTextPiece { break }
+            parts.append(try expression())
+        }
+        return try bounded(ExpressionForm.interpolation(parts: parts).kind, at: offset)
     }
 
     /// An aggregate of APOC is a function of the collected arguments, and of their number: `f(collect([a, b]), 2)`.

@@ -15,7 +15,7 @@ extension Parser {
         try expect(.transactions)
         var batches = TransactionBatches(offset: offset)
         var given: Set<String> = []
-        while let option = ["OF", "ON", "REPORT"].first(where: { isWord($0) }) {
+        while let option = ["OF", "ON", "REPORT", "DISJOINT"].first(where: { isWord($0) }) {
             guard given.insert(option).inserted else { throw fail("\(option) stands here once") }
             position += 1
             switch option {
@@ -23,6 +23,7 @@ extension Parser {
                 batches.rowCount = try expression()
                 try expectWord("ROWS", or: "ROW")
             case "ON": try errorHandling(&batches)
+            case "DISJOINT": try skipDisjointKeys()
             default:
                 try expectWord("STATUS")
                 try expect(.as)
@@ -35,12 +36,21 @@ extension Parser {
         return batches
     }
 
-    /// `ON ERROR CONTINUE`, `BREAK`, `FAIL`, or `RETRY [FOR n SECONDS] [THEN …]` with one of these.
+    /// `BY AUTO`, `BY NONE` or `BY (keys)`. Transactions run one after the other, so none meets another in any case.
+    private mutating func skipDisjointKeys() throws(GraphError) {
+        try expect(.by)
+        if acceptWord("AUTO") || acceptWord("NONE") { return }
+        try expect(.openParenthesis)
+        _ = try list { parser throws(GraphError) in try parser.expression() }
+        try expect(.closeParenthesis)
+    }
+
+    /// `ON ERROR CONTINUE`, `BREAK`, `FAIL`, or `RETRY [[FOR] n SECONDS] [THEN …]` with one of these.
     private mutating func errorHandling(_ batches: inout TransactionBatches) throws(GraphError) {
         try expectWord("ERROR")
         if acceptWord("RETRY") {
             var seconds: Expression?
-            if accept(.for) {
+            if accept(.for) || [.integer, .float, .dollar].contains(current.kind) {
                 seconds = try expression()
                 guard ["SECONDS", "SECOND", "SECS", "SEC"].contains(where: { acceptWord($0) }) else {
                     throw expected("SECONDS")

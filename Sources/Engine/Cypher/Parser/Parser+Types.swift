@@ -30,6 +30,7 @@ extension Parser {
         // In a comprehension the bar may begin the result, such as `date(x)`.
         while isNext(.bar), let name = typeName(1),
             ![.openParenthesis, .dot].contains(ahead(1 + name.words.count).kind)
+                || name.words == ["VECTOR"] && isNext(.integer, 3)
         {
             position += 1
             let (offset, other) = (current.start, try singleType())
@@ -44,12 +45,41 @@ extension Parser {
     private mutating func singleType() throws(GraphError) -> CypherType {
         guard let (words, named) = typeName(0) else { throw expected("a type, such as INTEGER or LIST<STRING>") }
         position += words.count
+        if words == ["VECTOR"], isNext(.less) || isNext(.openParenthesis) { return try suffixed(try vectorType()) }
         let isList = named == CypherType([.list, .null])
         guard isList || named == .any && isNext(.less) else { return try suffixed(named) }
         try expect(.less)
         let inner = try nested { parser throws(GraphError) in try parser.unionType() }
         try expect(.greater)
         return try suffixed(isList ? .list(of: inner) : inner)
+    }
+
+    /// Parses `<type>`, `(dimension)`, both, or `(dimension, type)` behind VECTOR.
+    private mutating func vectorType() throws(GraphError) -> CypherType {
+        var type: CoordinateType?
+        if accept(.less) {
+            type = try coordinateType()
+            try expect(.greater)
+        }
+        guard accept(.openParenthesis) else { return .vector(of: type, dimension: nil) }
+        let dimension = isNext(.integer) ? try Literals.integer(current, source, isNegated: false) : 0
+        guard VectorOptions.dimensionCounts.contains(Int(dimension)) else {
+            throw expected("a dimension from 1 to 4096")
+        }
+        position += 1
+        if type == nil, accept(.comma) { type = try coordinateType() }
+        try expect(.closeParenthesis)
+        return .vector(of: type, dimension: dimension)
+    }
+
+    private mutating func coordinateType() throws(GraphError) -> CoordinateType {
+        _ = acceptWord("SIGNED")
+        guard let type = CoordinateType(name: text(current)) else {
+            throw expected("a type such as FLOAT32 or INTEGER8")
+        }
+        position += 1
+        if accept(.not) { try expect(.null) } else { _ = accept(.exclamation) }
+        return type
     }
 
     /// Parses NOT NULL, `!` and LIST behind a type.
@@ -62,7 +92,9 @@ extension Parser {
     }
 
     private func typeName(_ count: Int) -> (words: [String], type: CypherType)? {
-        Self.typeNames.first { name in name.words.indices.allSatisfy { isWord(name.words[$0], count + $0) } }
+        // Before Cypher 25, `| uuid` is the result of a comprehension.
+        if !isCypher25, isWord("UUID", count) { return nil }
+        return Self.typeNames.first { name in name.words.indices.allSatisfy { isWord(name.words[$0], count + $0) } }
     }
 
     /// The longest first.

@@ -26,6 +26,8 @@ public struct Parser {
     var rewrittenFunctions: Set<String> = []
     var dialect: Dialect
     var isCypher25 = false
+    private var answersAsNeo4j: Bool = false
+    var escapes: Literals.Escapes { dialect == .cypher18 ? .ofCypher18 : answersAsNeo4j ? .ofNeo4j : .usual }
     private var meter: GrowthMeter
     /// Why the caller has ended the work. An ``attempt(_:)`` must not hide that.
     private var refusal: GraphError?
@@ -52,9 +54,13 @@ public struct Parser {
         byteCount * (textCopyCount + tokenByteCount + partByteCount / 2)
     }
 
-    /// - Parameter requireRoom: is called now and then, with the memory that the text, its tree and its plan will take.
+    /// - Parameters:
+    ///   - isCypher25: whether openCypher without a prefix is Cypher 25.
+    ///   - answersAsNeo4j: whether strings have only the escapes that Neo4j has.
+    ///   - requireRoom: is called now and then, with the memory that the text, its tree and its plan will take.
     package static func parse(
-        _ text: String, dialect: Dialect, requireRoom: GrowthMeter.RequireRoom?
+        _ text: String, dialect: Dialect, isCypher25: Bool = false, answersAsNeo4j: Bool = false,
+        requireRoom: GrowthMeter.RequireRoom?
     ) throws(GraphError) -> Query {
         let byteCount = text.utf8.count
         guard byteCount <= queryByteCountMaximum else {
@@ -65,6 +71,8 @@ public struct Parser {
         let source = Array(text.utf8)
         let tokens = try Lexer.tokens(source) { () throws(GraphError) in try meter.add(tokenByteCount) }
         var parser = Parser(source: source, tokens: tokens, dialect: dialect, meter: meter)
+        parser.answersAsNeo4j = answersAsNeo4j
+        parser.isCypher25 = isCypher25 && dialect == .cypher9
         do throws(GraphError) { return try parser.statement() } catch { throw parser.refusal ?? error }
     }
 
@@ -95,7 +103,7 @@ public struct Parser {
         // What was found may be a password, with its quotes or without.
         if source.mentionsPassword { return fail("expected \(what)") }
         let found = current.kind == .end ? "the end of the query" : "\"\(text(current).prefix(40))\""
-        return fail("expected \(what), found \(found)")
+        return fail("expected \(what), found \(found)").with(tokens.count == 1 ? .unexpectedEnd : .unexpectedInput)
     }
 
     func isNext(_ kind: Token.Kind, _ count: Int = 0) -> Bool { ahead(count).kind == kind }
@@ -199,6 +207,8 @@ public struct Parser {
             try checkOrder(parsed[0], after: clauses.last)
             clauses.append(contentsOf: parsed)
             if case .return = parsed[parsed.count - 1].kind { returned = true }
+            // USE may also follow the WITH that imports.
+            if isSubquery, clauses.count == 1, case .with = clauses[0].kind { try useClause() }
         }
         if !isSubquery, let implied = Self.impliedReturn(clauses) { clauses.append(implied) }
         guard let last = clauses.last else { throw expected(dialect == .cypher18 ? "START or CREATE" : "a clause") }

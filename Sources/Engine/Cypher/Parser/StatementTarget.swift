@@ -22,7 +22,7 @@ package enum StatementTarget: Sendable, Equatable {
         }
         var words = Words(Array(text.utf8.prefix(Self.byteCountMaximum)), count: Self.tokenCountMaximum)
         words.skipPrefix()
-        let used = words.accept("USE") ? words.name() : nil
+        let used = words.accept("USE") ? words.usedName() : nil
         self = words.targetOfCommand() ?? used ?? .session
     }
 
@@ -72,6 +72,12 @@ private struct Words {
         }
     }
 
+    /// What follows USE.
+    mutating func usedName() -> StatementTarget? {
+        if tokens.dropFirst().first?.namesDatabase(in: source) == true { _ = accept("GRAPH") }
+        return name()
+    }
+
     /// A name, which may have dots, or a parameter.
     mutating func name() -> StatementTarget? {
         if kind(0) == .dollar, isName(1) || kind(1) == .integer {
@@ -107,5 +113,17 @@ private struct Words {
         let altered = name()
         if accept("IF") { _ = accept("EXISTS") }
         return accept("SET", "REMOVE") && !accept("OPTION") ? .administration : altered
+    }
+}
+
+extension Token {
+    /// Whether it is the name behind `USE GRAPH`. If the database itself is called `graph`, a clause follows instead.
+    func namesDatabase(in source: [UInt8]) -> Bool {
+        let firstWords = [
+            "ALTER", "DEALLOCATE", "DENY", "DRYRUN", "ENABLE", "GRANT", "INSERT", "LET", "NODETACH", "REALLOCATE",
+            "RENAME", "REVOKE", "STOP", "UNDROP",
+        ]
+        guard kind == .word else { return kind == .quotedName }
+        return keyword == .none && !firstWords.contains(Literals.name(self, source).uppercased())
     }
 }
