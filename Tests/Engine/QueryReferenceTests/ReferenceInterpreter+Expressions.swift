@@ -22,7 +22,7 @@ extension ReferenceInterpreter {
         func truth(_ flag: Bool?) -> Value { flag.map { .boolean($0) } ?? .null }
         if expression.isAggregate { return try aggregate(expression, environment) }
         if expression.isSubject { return environment.subject }
-        if let shared = SharedOperand(expression) { return try evaluate(shared, environment) }
+        if let shared = ExpressionForm(expression) { return try evaluate(shared, environment) }
         switch expression.kind {
         case .literal(let literal): return literal
         case .parameter(let name):
@@ -103,7 +103,7 @@ extension ReferenceInterpreter {
         }
     }
 
-    private func evaluate(_ shared: SharedOperand, _ environment: Environment) throws -> Value {
+    private func evaluate(_ shared: ExpressionForm, _ environment: Environment) throws -> Value {
         var inner = environment
         switch shared {
         case .extendedCase(let subject, let body), .labelTest(let subject, let body):
@@ -121,7 +121,28 @@ extension ReferenceInterpreter {
                 left = right
             }
             return ReferenceValues.all(truths).map { .boolean($0) } ?? .null
+        case .allReduce(let loop): return try allReduce(loop, environment).map { .boolean($0) } ?? .null
+        case .propertyExists(let property):
+            if try evaluate(property.children[0], environment).isNull { return .null }
+            return .boolean(try !evaluate(property, environment).isNull)
+        case .interpolation(let parts):
+            let texts = try parts.map { try function("tostring", [try evaluate($0, environment)]) }
+            return texts.contains(where: \.isNull) ? .null : .string(texts.map(\.scalarText).joined())
         }
+    }
+
+    private func allReduce(_ loop: Expression, _ environment: Environment) throws -> Bool? {
+        guard case .reduce(let name, let initial, let variable, let list, let result) = loop.kind else {
+            throw ReferenceFailure("the loop of allReduce")
+        }
+        var total = try evaluate(initial, environment)
+        guard let elements = try evaluate(list, environment).elementsOrSingle else { return nil }
+        var truths: [Bool?] = []
+        for element in elements where !truths.contains(false) {
+            total = try evaluate(result.children[0], environment.with(name, total).with(variable, element))
+            truths.append(try holds(result.children[1], environment.with(name, total).with(variable, element)))
+        }
+        return ReferenceValues.all(truths)
     }
 
     // MARK: Conditions
@@ -345,7 +366,7 @@ extension ReferenceInterpreter {
         for item in items {
             switch item {
             case .property(let key): result[key] = try property(key, of: entity, .null)
-            case .allProperties: result.merge(try properties(of: entity)) { named, _ in named }
+            case .allProperties: result.merge(try listedProperties(of: entity)) { named, _ in named }
             case .entry(let key, let value): result[key] = try evaluate(value, environment)
             }
         }
@@ -387,5 +408,12 @@ extension ReferenceInterpreter {
         case .integer, .float: return value
         default: throw ReferenceFailure("a number of \(value.kindName)")
         }
+    }
+}
+
+extension Value {
+    /// nil for null.
+    fileprivate var elementsOrSingle: [Value]? {
+        if case .list(let list) = self { list.elements } else { isNull ? nil : [self] }
     }
 }

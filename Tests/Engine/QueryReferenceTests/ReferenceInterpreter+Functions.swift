@@ -33,8 +33,8 @@ extension ReferenceInterpreter {
         case ("startnode", .relationship(let id)): return .node(NodeID(try relationship(id).start))
         case ("endnode", .relationship(let id)): return .node(NodeID(try relationship(id).end))
         case ("keys", .map(let map)): return .list(map.entries.map { .string($0.key) })
-        case ("keys", _): return .list(try properties(of: first).keys.sorted().map { .string($0) })
-        case ("properties", _): return .map(MapValue(try properties(of: first).map { ($0.key, $0.value) }))
+        case ("keys", _): return .list(try listedProperties(of: first).keys.sorted().map { .string($0) })
+        case ("properties", _): return .map(MapValue(try listedProperties(of: first).map { ($0.key, $0.value) }))
         case ("nodes", .path(let path)): return .list(path.nodes.map { .node($0) })
         case ("relationships", .path(let path)), ("rels", .path(let path)):
             return .list(path.relationships.map { .relationship($0) })

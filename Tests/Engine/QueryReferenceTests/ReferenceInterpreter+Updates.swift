@@ -5,7 +5,9 @@ extension ReferenceInterpreter {
     /// A clause that changes the graph, row by row: each row sees what the rows before it did.
     func update(_ clause: Clause, _ rows: [Row]) throws -> [Row] {
         switch clause.kind {
-        case .create(let parts): return try rows.flatMap { try create(parts, $0) }
+        case .create(let parts):
+            let searched = try rows.map { row in try parts.map { try withSearchesDone($0, among: parts, row) } }
+            return try zip(searched, rows).flatMap { try create($0, $1) }
         case .createUnique(let parts): return try rows.map { row in try parts.reduce(row) { try createUnique($1, $0) } }
         case .merge(let part, let onCreate, let onMatch):
             return try rows.flatMap { try merge(part, onCreate, onMatch, $0) }
@@ -33,6 +35,29 @@ extension ReferenceInterpreter {
     }
 
     // MARK: CREATE
+
+    /// A property that searches the graph finds it as it was before the clause, unless it names something new.
+    private func withSearchesDone(_ part: PatternPart, among parts: [PatternPart], _ row: Row) throws -> PatternPart {
+        let newNames = Set(parts.flatMap(\.names)).subtracting(row.keys)
+        func searches(_ expression: Expression) -> Bool {
+            switch expression.kind {
+            case .subquery, .pattern, .patternComprehension: true
+            default: expression.children.contains(where: searches)
+            }
+        }
+        var found: [Int: Value] = [:]
+        for case .map(let entries) in part.expressions.map(\.kind) where dialect == .cypher9 {
+            for value in entries.map(\.value) where searches(value) && value.variables.isDisjoint(with: newNames) {
+                found[value.offset] = try evaluate(value, Environment(row: row))
+            }
+        }
+        if found.isEmpty { return part }
+        return try part.mapping(names: { $0 }) { map throws(GraphError) in
+            try map.mappingChildren { value in
+                found[value.offset].map { Expression(.literal($0), at: value.offset) } ?? value
+            }
+        }
+    }
 
     private func create(_ parts: [PatternPart], _ row: Row) throws -> [Row] {
         var row = row
@@ -186,7 +211,8 @@ extension ReferenceInterpreter {
             case .all(let variable, let map, let adds):
                 let entity = try evaluate(Expression(.variable(variable), at: 0), environment)
                 if entity.isNull { continue }
-                let wanted = try properties(of: evaluate(map, environment))
+                let wanted = try listedProperties(of: evaluate(map, environment))
+                if passesOver(entity) { continue }
                 if !adds {
                     for key in try properties(of: entity).keys { try set(key, .null, of: entity) }
                 }
@@ -206,10 +232,25 @@ extension ReferenceInterpreter {
         }
     }
 
+    /// openCypher passes over the properties of what is deleted.
+    func passesOver(_ entity: Value) -> Bool {
+        switch entity {
+        case .node(let id): dialect == .cypher9 && graph.nodes[id.rawValue] == nil
+        case .relationship(let id): dialect == .cypher9 && graph.relationships[id.rawValue] == nil
+        default: false
+        }
+    }
+
+    /// The properties for `keys`, `properties`, `.*` and SET. A deleted node has none.
+    func listedProperties(of entity: Value) throws -> [String: Value] {
+        if case .node = entity, passesOver(entity) { [:] } else { try properties(of: entity) }
+    }
+
     private func set(_ key: String, _ value: Value, of entity: Value) throws {
         guard value.isNull || value.isStorable else { throw ReferenceFailure("\(value.kindName) as a property") }
         switch entity {
         case .null: return
+        case _ where passesOver(entity): return
         case .node(let id):
             guard graph.nodes[id.rawValue] != nil else { throw ReferenceFailure("deleted") }
             graph.nodes[id.rawValue]?.properties[key] = value.isNull ? nil : value

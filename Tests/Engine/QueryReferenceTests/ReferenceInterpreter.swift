@@ -27,6 +27,9 @@ final class ReferenceInterpreter {
     private(set) var mayFail = false
     /// Set where SKIP or LIMIT on the way cut between rows that differ and that nothing orders.
     var isOpen = false
+    /// Whether each row goes through all clauses from the first that writes, before the next row does. That is Neo4j's order
+    /// where no clause reads what another writes.
+    var writesRowByRow = false
     /// When set, rows whose order is open come in a random one.
     private var shuffler: SeededGenerator?
     private var workLeft: Int
@@ -129,6 +132,10 @@ final class ReferenceInterpreter {
         var index = 0
         while index < clauses.count {
             let clause = clauses[index]
+            if writesRowByRow, clause.isUpdating, rows.count > 1 {
+                for row in rows { _ = try run(Array(clauses[index...]), [row], imports: imports) }
+                return Answer()
+            }
             index += 1
             var filter: Expression?
             if index < clauses.count, clauses[index].isPlain, case .filter(let condition) = clauses[index].kind {

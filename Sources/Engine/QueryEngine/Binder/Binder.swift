@@ -68,7 +68,9 @@ final class Binder {
             case (.filter, .filter(let condition)):
                 kind = .filter(try expressions.bind(condition: condition, "FILTER takes a condition"))
             case (_, .filter(let condition)):
-                kind = .filter(try (whereBinder ?? expressions).bind(condition: condition))
+                let condition = try (whereBinder ?? expressions).bind(condition: condition)
+                kind = .filter(
+                    whereBinder == nil ? condition : try lift(aggregatesOf: condition, into: &bound[index - 1]))
             case (.let, .with(let definitions)): kind = .with(try bind(definitions: definitions))
             case (.next, _):
                 kind = clause.kind
@@ -138,6 +140,31 @@ final class Binder {
             bound += result.projection.items.map { ($0.name, $0.expression) }
         }
         return Projection(bound, includesAll: true)
+    }
+
+    /// Makes each aggregate in the WHERE of a grouping WITH a further column of it, and returns the condition on those columns.
+    ///
+    /// Before Cypher 25 the WITH must have the aggregate itself. Any other stays, and the planner refuses it.
+    private func lift(aggregatesOf condition: Expression, into clause: inout Clause) throws(GraphError) -> Expression {
+        guard context.dialect == .cypher9, condition.containsAggregate, case .with(let projection) = clause.kind,
+            projection.aggregates
+        else { return condition }
+        var columns: [(name: String, value: Expression)] = []
+        func lifted(_ part: Expression) throws(GraphError) -> Expression {
+            guard part.isAggregate else { return try part.mappingChildren(lifted) }
+            let isProjected = projection.items.contains { $0.expression.first(where: part.isSame) != nil }
+            guard isProjected || context.query.isCypher25 else { return part }
+            let symbol = context.symbols.generateSymbol("aggregate")
+            columns.append((symbol, part))
+            return Expression(.variable(symbol), at: part.offset)
+        }
+        let result = try lifted(condition)
+        let widened = Projection(
+            isDistinct: projection.isDistinct, includesAll: projection.includesAll,
+            items: projection.items + Projection(columns).items, order: projection.order, skip: projection.skip,
+            limit: projection.limit)
+        clause = Clause(kind: .with(widened), offset: clause.offset, form: clause.form)
+        return result
     }
 
     private func refuseAggregate(in expression: Expression) throws(GraphError) {

@@ -45,11 +45,13 @@ struct BoundProjection {
         }
         let binder = Self.binder(behind: written, items, isReturn: isReturn, outer)
         let order = try written.order.map { key throws(GraphError) in
-            // As in Neo4j, a sort key that repeats a whole grouping key means that column.
+            // As in Neo4j, a sort key that repeats a whole grouping key means that column. There, so does one that repeats any column.
             let repeated = written.items.firstIndex {
                 !$0.expression.isVariable && $0.expression.isSame(as: key.expression)
             }
-            if let repeated, written.aggregates { return key.with(items[repeated].expression) }
+            if let repeated, written.aggregates || context.options.answersAsNeo4j {
+                return key.with(items[repeated].expression)
+            }
             return key.with(try binder.bind(key.expression))
         }
         let constant = ExpressionBinder(
@@ -88,7 +90,7 @@ extension Expression {
 
 extension Projection.Item {
     /// Whether it is a variable under its own name.
-    fileprivate var passesOn: Bool {
+    var passesOn: Bool {
         if case .variable(let variable) = expression.kind { codeUnitsEqual(variable, name) } else { false }
     }
 }
@@ -127,7 +129,7 @@ extension Projection {
         return (own.isEmpty && items.isEmpty ? names : own).filter { !$0.key.text.hasPrefix(ProcedureCall.hitPrefix) }
     }
 
-    fileprivate var aggregates: Bool { items.contains(where: \.expression.containsAggregate) }
+    var aggregates: Bool { items.contains(where: \.expression.containsAggregate) }
 
     /// The variables of items such as `n {.name}` that ORDER BY reads as they were before. It reads the map only where it
     /// names a computed entry or the whole map, so that `ORDER BY n.age` still finds the age.

@@ -20,7 +20,8 @@ struct ExpressionBinder {
     func resolve(_ name: String, at offset: Int) throws(GraphError) -> String {
         if let symbol = names[CodeUnitKey(name)] { return symbol }
         let remedy = isBehindGrouping ? ", or no key of GROUP BY: add it there, or aggregate it" : ""
-        throw context.fail(undefinedMessage ?? context.undefinedMessage(name) + remedy, at: offset)
+        throw context.fail(undefinedMessage ?? context.undefinedMessage(name) + remedy, at: offset).with(
+            .undefinedVariable)
     }
 
     func bind(_ expression: Expression) throws(GraphError) -> Expression {
@@ -44,8 +45,20 @@ struct ExpressionBinder {
         let declaring = try bind(declaring: expression.kind).map { Expression($0, at: expression.offset) }
         let bound = if let declaring { declaring } else { try expression.mappingOperands(bind) }
         try TypeChecker(context).checkOperands(of: bound)
-        if bound.isSubject || bound.isElementID { context.needsLowering = true }
+        if bound.isElementID { context.needsLowering = true }
+        if let form = ExpressionForm(bound) { try check(form) }
         return bound
+    }
+
+    private func check(_ form: ExpressionForm) throws(GraphError) {
+        context.needsLowering = true
+        switch form {
+        case .allReduce(let loop):
+            guard case .reduce(_, _, _, _, let result) = loop.kind else { return }
+            try TypeChecker(context).requireCondition(result.children[1], "allReduce() takes a condition")
+        // Their operands are checked like any others.
+        case .comparisonChain, .extendedCase, .labelTest, .propertyExists, .interpolation: return
+        }
     }
 
     func bind(condition: Expression, _ rule: String = "WHERE takes a condition") throws(GraphError) -> Expression {

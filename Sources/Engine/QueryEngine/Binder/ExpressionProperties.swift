@@ -6,8 +6,9 @@ internal import GraphModel
 extension Expression {
     /// Whether it calls a function that returns another value each time.
     var isRandom: Bool {
-        if case .function(let name, _, _) = kind {
-            name == "rand" || name == "randomuuid" || Function.traits(of: name).contains(.volatile)
+        if case .function(let name, _, let arguments) = kind {
+            name == "rand" || name == "randomuuid" || name == "uuid" && arguments.isEmpty
+                || Function.traits(of: name).contains(.volatile)
         } else {
             false
         }

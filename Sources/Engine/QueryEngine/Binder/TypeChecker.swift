@@ -127,6 +127,7 @@ extension PlanContext {
     func function(named name: String) -> Function? {
         let function = options.extensions.functions[name] ?? Function.find(name, dialect)
         if let function, function.category == .added { require([.function(function.name)]) }
+        if name == "uuid" { makesUUIDs = true }
         return function
     }
 }

@@ -44,8 +44,9 @@ struct TypeInference {
         case .negate(let operand): return types(of: operand)
         case .arithmetic(let operation, let left, let right): return arithmeticTypes(operation, left, right)
         case .function(let name, _, _):
-            switch SharedOperand(expression) {
-            case .comparisonChain, .labelTest: return .boolean
+            switch ExpressionForm(expression) {
+            case .comparisonChain, .labelTest, .allReduce, .propertyExists: return .boolean
+            case .interpolation: return .string
             case .extendedCase(_, let choice): return types(of: choice)
             case nil: return Function.find(name, dialect)?.result ?? .any
             }

@@ -25,6 +25,7 @@ final class PlanContext {
     var symbols = SymbolTable()
     /// Whether the binder has met syntax that the planner does not know: see `Lowering/`.
     var needsLowering = false
+    var makesUUIDs: Bool = false
     /// For a call that lists no fields, by its offset, the symbols of those that it gives.
     var fieldSymbols: [Int: [String]] = [:]
     var references = References()
@@ -46,6 +47,8 @@ final class PlanContext {
     /// What its procedures and functions need of a restricted user.
     var needs: [Need] = []
     var changesRoles: Bool = false
+    /// Whether it calls a procedure or a command about the server, its databases or its users.
+    var asksServer: Bool = false
     /// Whether a part of the statement commits by itself, and whether such a part writes.
     var commitsParts = false
     /// Whether it must do so. A procedure's batches may also run in an open transaction.

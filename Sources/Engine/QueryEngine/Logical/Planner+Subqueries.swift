@@ -135,7 +135,7 @@ extension Planner {
             var scope = Scope()
             if case .with(let projection) = clauses[0].kind, projection.reads(around) {
                 let isPlain =
-                    projection.items.allSatisfy { $0.expression.isVariable && !$0.hasAlias } && projection.order.isEmpty
+                    projection.items.allSatisfy(\.passesOn) && projection.order.isEmpty
                     && projection.skip == nil && projection.limit == nil && !projection.isDistinct
                 guard isPlain else {
                     throw fail(

@@ -27,6 +27,34 @@ extension Planner {
         steps += paths
     }
 
+    /// Computes the properties of a CREATE that search the graph, so that they do not find what it makes. Returns its
+    /// patterns with those columns in their places; nil for other clauses.
+    ///
+    /// A property that names a new element stays where it is.
+    func searchBeforeCreating(_ clause: Clause, afterWriting: Bool) throws(GraphError) -> [PatternPart]? {
+        guard context.dialect == .cypher9, case .create(let parts) = clause.kind, !parts.isPlainCreation else {
+            return nil
+        }
+        let newNames = Set(parts.flatMap(\.names).filter { scope.find($0) == nil })
+        var columns: [(expression: Compiled, slot: Slot)] = []
+        func computedEarly(_ value: Expression) throws(GraphError) -> Expression {
+            guard value.first(where: \.looksAround) != nil else { return value }
+            guard value.variables.isDisjoint(with: newNames) else { return value }
+            let (symbol, slot) = (context.symbols.generateSymbol("searched"), context.slot(.value))
+            columns.append((try compile(value), slot))
+            scope.add(Variable(name: symbol, slot: slot, type: .any))
+            return Expression(.variable(symbol), at: value.offset)
+        }
+        func withColumns(_ properties: Expression) throws(GraphError) -> Expression {
+            if case .map = properties.kind { try properties.mappingChildren(computedEarly) } else { properties }
+        }
+        let rewritten = try parts.map { part throws(GraphError) in try part.mapping(names: { $0 }, withColumns) }
+        if columns.isEmpty { return nil }
+        if afterWriting { steps.append(.eager) }
+        steps.append(.project(columns))
+        return rewritten
+    }
+
     private func create(
         _ node: PatternNode, isAlone: Bool, _ creations: inout [Step.Creation], _ labels: inout [Step.Update]
     ) throws(GraphError) -> Slot {

@@ -67,7 +67,12 @@ final class Planner {
             planner.steps = [.accounts(command.action, texts: texts)]
         case .query(let body):
             let bound = try Binder.bind(body, context).body
-            try planner.plan(context.needsLowering ? try ClauseLowering(context).lower(bound) : bound)
+            var lowered = context.needsLowering ? try ClauseLowering(context).lower(bound) : bound
+            if context.options.answersAsNeo4j, context.dialect == .cypher9, lowered.isUpdating {
+                lowered = RowByRowWriting.apply(to: lowered, context)
+            }
+            try planner.plan(lowered)
+            if context.makesUUIDs { planner.returnUUIDsAsText() }
             planner.optimize(.statement)
             context.notifyOfDisobeyedHints()
         }
@@ -84,6 +89,18 @@ final class Planner {
 
     /// Makes the fields of a procedure the result. That happens when it is called without YIELD.
     func standAlone(_ columns: [(name: String, slot: Slot)]) { self.columns = columns }
+
+    private func returnUUIDsAsText() {
+        var conversions: [(expression: Compiled, slot: Slot)] = []
+        for (index, column) in columns.enumerated() where !column.slot.isID {
+            let source = column.slot
+            let evaluate: Evaluator = { frame, row in frame.batch.value(source, row).withUUIDsAsText }
+            columns[index].slot = context.slot(.value)
+            let converted = Compiled(evaluate: evaluate, slots: [source], text: "#\(source.index) with UUIDs as text")
+            conversions.append((converted, columns[index].slot))
+        }
+        if !conversions.isEmpty { steps.append(.project(conversions)) }
+    }
 
     func fail(_ message: String, at offset: Int) -> GraphError { context.fail(message, at: offset) }
 
@@ -221,6 +238,10 @@ final class Planner {
             let writes = context.writes(clause) && !clause.commitsParts
             let searched = try searchBeforeSetting(clause, afterWriting: wroteBefore)
             if searched != nil { readsPending = true }
+            if let parts = try searchBeforeCreating(clause, afterWriting: wroteBefore) {
+                created = parts
+                readsPending = true
+            }
             // All reading ends before writing begins, and all writing ends before reading goes on.
             let isEndangered = readsPending || propertyReadsPending && context.changesEntities(clause)
             if writes != wroteBefore || writes, isEndangered || wroteBefore, !clause.onlyReturnsCounts {

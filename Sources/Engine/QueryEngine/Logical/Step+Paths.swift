@@ -69,6 +69,8 @@ extension Step {
         let wholeTests: [Step]
         let count: Compiled
         let countsGroups: Bool
+        /// Whether a path may have a relationship twice.
+        let allowsRepeats: Bool
 
         var writes: Set<Slot> { stretches.reduce(into: []) { $0.formUnion($1.writes) } }
 

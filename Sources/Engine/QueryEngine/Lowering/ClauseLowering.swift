@@ -145,7 +145,7 @@ extension Clause {
         }
     }
 
-    fileprivate var needsAllRows: Bool {
+    var needsAllRows: Bool {
         switch kind {
         case .with(let projection), .return(let projection):
             projection.isDistinct || !projection.order.isEmpty || projection.skip != nil || projection.limit != nil

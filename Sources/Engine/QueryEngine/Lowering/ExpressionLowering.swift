@@ -1,7 +1,7 @@
 internal import Cypher
 internal import GraphModel
 
-/// Replaces each `SharedOperand` in a bound expression by expressions that the compiler knows.
+/// Replaces each `ExpressionForm` in a bound expression by expressions that the compiler knows.
 ///
 /// An operand whose value is used several times is either copied or bound:
 ///
@@ -26,18 +26,64 @@ struct ExpressionLowering {
         if let comparison = ElementIDComparison(written: node) {
             return try bounded(comparison.lowered(at: node.offset))
         }
-        guard let shared = SharedOperand(node) else { return node }
+        guard let shared = ExpressionForm(node) else { return node }
         return try bounded(try lower(shared, at: expression.offset))
     }
 
     @inline(never)
-    private func lower(_ shared: SharedOperand, at offset: Int) throws(GraphError) -> Expression {
+    private func lower(_ shared: ExpressionForm, at offset: Int) throws(GraphError) -> Expression {
         switch shared {
         case .comparisonChain(let first, let links): try chain(first, links)
         case .labelTest(let subject, let condition): try apply(condition, to: subject)
         case .extendedCase(let subject, let choice):
             isCopied(subject) ? try choice.with(subject: subject) : try choose(by: subject, choice)
+        case .allReduce(let loop): allReduce(loop)
+        case .propertyExists(let property): propertyExists(property)
+        case .interpolation(let parts): concatenation(parts)
         }
+    }
+
+    /// A `reduce` over pairs of the total and the verdict so far. After a false verdict nothing more is computed.
+    ///
+    ///     reduce(pair = [initial, true], x IN list | CASE pair[1] WHEN false THEN pair ELSE
+    ///         head([total IN [pair[0]] | head([total IN [step] | [total, pair[1] AND condition]])]) END)[1]
+    private func allReduce(_ loop: Expression) -> Expression {
+        guard case .reduce(let total, let initial, let element, let list, let result) = loop.kind else {
+            preconditionFailure("the loop of allReduce is a reduce")
+        }
+        func make(_ kind: Expression.Kind) -> Expression { Expression(kind, at: loop.offset) }
+        let (step, condition) = (result.children[0], result.children[1])
+        let pairName = SymbolTable.generated("total and verdict", loop.depth)
+        let pair = make(.variable(pairName))
+        let totalIndex = make(.literal(.integer(0)))
+        let verdictIndex = make(.literal(.integer(1)))
+        let verdict = make(.subscripted(pair, verdictIndex))
+        let nextPair = make(.list([make(.variable(total)), make(.and(verdict, condition))]))
+        let stepped = bind(total, to: make(.subscripted(pair, totalIndex)), in: bind(total, to: step, in: nextPair))
+        let hasFailed = Expression.Branch(condition: make(.literal(.boolean(false))), result: pair)
+        let lastPair = make(
+            .reduce(
+                accumulator: pairName, initial: make(.list([initial, make(.literal(.boolean(true)))])),
+                variable: element, list: list,
+                result: make(.conditional(subject: verdict, branches: [hasFailed], otherwise: stepped))))
+        return make(.subscripted(lastPair, verdictIndex))
+    }
+
+    /// `CASE WHEN n IS NOT NULL THEN n.key IS NOT NULL END`
+    private func propertyExists(_ property: Expression) -> Expression {
+        func make(_ kind: Expression.Kind) -> Expression { Expression(kind, at: property.offset) }
+        let branch = Expression.Branch(
+            condition: make(.not(make(.isNull(property.children[0])))), result: make(.not(make(.isNull(property)))))
+        return make(.conditional(subject: nil, branches: [branch], otherwise: nil))
+    }
+
+    /// `'a' + toString(x) + 'b'`
+    private func concatenation(_ parts: [Expression]) -> Expression {
+        let texts = parts.map { part in
+            if case .literal(.string) = part.kind { return part }
+            return Expression(.function("tostring", distinct: false, [part]), at: part.offset)
+        }
+        return Expression.joined(texts) { .arithmetic(.add, $0, $1) }
     }
 
     /// Joins the comparisons by AND, from the last to the first. A bound operand encloses all that come after it.

@@ -26,7 +26,8 @@ extension MatchPlanner {
         for index in graph.edges.indices { markFollowed(index) }
         let selection = Step.PathSelection(
             from: graph.vertices[near].slot, stretches: stretches, endTests: endTests, wholeTests: try wholeTests(),
-            count: try planner.compile(selector.count), countsGroups: selector.countsGroups)
+            count: try planner.compile(selector.count), countsGroups: selector.countsGroups,
+            allowsRepeats: graph.edges[0].mode == .walk)
         planner.steps.append(searchFromBothEnds(selector, selection) ?? .pathSelection(selection))
         try addPaths()
         try test(isEnd: true)

@@ -57,8 +57,8 @@ struct PatternGraph {
         return names
     }
 
-    /// With REPEATABLE ELEMENTS a variable may stand for two relationships of the pattern. The second then loses its name,
-    /// and a condition says that it equals the first.
+    /// A variable may stand for two relationships of the pattern. The second then loses its name, and a condition says that
+    /// it equals the first. That can hold only with REPEATABLE ELEMENTS.
     fileprivate mutating func separateRepeat(of written: PatternRelationship) -> PatternRelationship {
         guard let name = written.variable, written.length == nil,
             edges.contains(where: { codeUnitsEqual($0.name, name) && $0.pattern.length == nil })
@@ -95,7 +95,10 @@ extension Planner {
             for node in part.nodes { vertices.append(try vertex(node, outer, &graph)) }
             var edges: [Int] = []
             for (index, written) in part.relationships.enumerated() {
-                let relationship = part.mode == .walk ? graph.separateRepeat(of: written) : written
+                let relationship = context.dialect == .cypher9 ? graph.separateRepeat(of: written) : written
+                if let name = written.variable, relationship.variable == nil, part.mode != .walk {
+                    context.notify(.repeatedRelationship(context.symbols.name(of: name)), at: written.offset)
+                }
                 edges.append(graph.edges.count)
                 try edge(relationship, from: vertices[index], to: vertices[index + 1], part.shortest, outer, &graph)
                 graph.edges[graph.edges.count - 1].matchNumber =
@@ -207,6 +210,9 @@ extension Planner {
             let type: VariableType = pattern.length == nil && shortest == .none ? .relationship : .relationships
             slot = context.slot(type.holding)
             scope.add(Variable(name: name, slot: slot, type: type, isHidden: pattern.variable == nil))
+        }
+        if shortest != .none, let length = pattern.length, length.maximum == nil, context.options.answersAsNeo4j {
+            context.notify(.unboundedShortestPath, at: pattern.offset)
         }
         for type in pattern.types { context.notify(.unknownType(type), at: pattern.offset) }
         if let types = pattern.typeExpression {

@@ -11,6 +11,9 @@ extension Planner {
         _ parts: [PatternPart], _ filter: Expression?, isOptional: Bool, _ offset: Int, mustConnect: Bool = true,
         before later: ArraySlice<Clause> = []
     ) throws(GraphError) {
+        if parts.count > 1, parts[0].mode == .walk, parts.contains(where: { $0.selector != nil }) {
+            return try matchEach(parts, filter, isOptional: isOptional, offset)
+        }
         let outer = scope
         var planner = try matchPlanner(parts, filter, connectedAt: mustConnect ? offset : nil)
         if !isOptional { planner.nextProjection = later.first?.projection }
@@ -55,6 +58,22 @@ extension Planner {
         for path in graph.paths { found.add(Variable(name: path.name, slot: path.slot, type: .path)) }
         context.recorder?.name(scope)
         scope.removeHidden()
+    }
+
+    /// With REPEATABLE ELEMENTS the paths of a MATCH share only their variables, so each is a MATCH of its own.
+    private func matchEach(_ parts: [PatternPart], _ filter: Expression?, isOptional: Bool, _ offset: Int)
+        throws(GraphError)
+    {
+        let outer = scope
+        let inner = try nested { () throws(GraphError) in
+            for part in parts { try match([part], nil, isOptional: false, offset) }
+            if let filter { try add(filter: filter) }
+        }
+        guard isOptional else { return steps += inner }
+        let own = scope.variables.filter { outer.find($0.name) == nil }
+        scope = outer
+        for variable in own { scope.add(Variable(name: variable.name, slot: variable.slot, type: variable.type)) }
+        steps.append(.optional(inner, nulls: own.map(\.slot), row: context.slot(.node)))
     }
 
     /// Checks a MATCH and declares its variables. The planner that it returns adds the steps.
