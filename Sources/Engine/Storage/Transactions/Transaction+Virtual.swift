@@ -1,20 +1,34 @@
+internal import FileSystem
 package import GraphModel
 
-/// Nodes and relationships that exist only in the results of one transaction, such as those that stand for labels and
-/// types in a picture of the schema. They have negative ids, and no query finds them.
-struct VirtualEntities {
+/// Nodes and relationships that exist only in results, such as those that stand for labels and types in a picture of the
+/// schema. They have negative ids, and no query finds them.
+///
+/// All transactions of a statement share them, on all its threads. So they keep names: a token holds only in one transaction.
+final class VirtualEntities: Sendable {
+    typealias Properties = [(key: String, value: Value)]
+
     struct Node {
-        let labels: [TokenID]
-        let properties: [(key: TokenID, value: Value)]
+        let labels: [String]
+        let properties: Properties
     }
+
     struct Relationship {
-        let record: RelationshipRecord
-        let properties: [(key: TokenID, value: Value)]
+        let type: String
+        let start: NodeID
+        let end: NodeID
+        let properties: Properties
     }
-    private(set) var nodes: [Node] = []
-    private(set) var relationships: [Relationship] = []
-    /// Names that the store does not have.
-    private var names: [String] = []
+
+    private struct Contents {
+        var nodes: [Node] = []
+        var relationships: [Relationship] = []
+        /// Names that the store does not have.
+        var names: [String] = []
+        var tokens: [CodeUnitKey: TokenID] = [:]
+    }
+
+    private let contents: BriefMutex<Contents> = BriefMutex(Contents())
 
     /// The least id of a virtual entity: the sign bit of the number that clients see.
     static let idMinimum: UInt64 = 1 << 63
@@ -22,58 +36,86 @@ struct VirtualEntities {
     private static let firstID = UInt64.max - 1
     private static let firstToken = Command.provisionalBit | 1 << 30
 
-    static func index(of id: UInt64) -> Int { Int(clamping: firstID &- id) }
+    static func isID(_ id: UInt64) -> Bool { id >= idMinimum && id <= firstID }
 
-    mutating func add(_ node: Node) -> NodeID {
-        nodes.append(node)
-        return NodeID(Self.firstID - UInt64(nodes.count - 1))
+    var isEmpty: Bool { contents.withLock { $0.nodes.isEmpty && $0.relationships.isEmpty } }
+
+    func add(_ node: Node) -> NodeID {
+        contents.withLock { contents in
+            contents.nodes.append(node)
+            return NodeID(Self.firstID - UInt64(contents.nodes.count - 1))
+        }
     }
 
-    mutating func add(
-        type: TokenID, from start: NodeID, to end: NodeID, _ properties: [(key: TokenID, value: Value)]
-    ) -> RelationshipID {
-        let id = RelationshipID(Self.firstID - UInt64(relationships.count))
-        let record = RelationshipRecord(id: id, type: type, start: start, end: end)
-        relationships.append(Relationship(record: record, properties: properties))
-        return id
+    func add(_ relationship: Relationship) -> RelationshipID {
+        contents.withLock { contents in
+            contents.relationships.append(relationship)
+            return RelationshipID(Self.firstID - UInt64(contents.relationships.count - 1))
+        }
+    }
+
+    subscript(id: NodeID) -> Node? {
+        let index = Int(clamping: Self.firstID &- id.rawValue)
+        return contents.withLock { index < $0.nodes.count ? $0.nodes[index] : nil }
+    }
+
+    subscript(id: RelationshipID) -> Relationship? {
+        let index = Int(clamping: Self.firstID &- id.rawValue)
+        return contents.withLock { index < $0.relationships.count ? $0.relationships[index] : nil }
     }
 
     func name(_ token: TokenID) -> String? {
-        guard token >= Self.firstToken, token - Self.firstToken < names.count else { return nil }
-        return names[Int(token - Self.firstToken)]
+        guard token >= Self.firstToken else { return nil }
+        let index = Int(token - Self.firstToken)
+        return contents.withLock { index < $0.names.count ? $0.names[index] : nil }
     }
 
-    mutating func token(_ name: String) -> TokenID {
-        let index = names.firstIndex { codeUnitsEqual($0, name) } ?? names.count
-        if index == names.count { names.append(name) }
-        return Self.firstToken + TokenID(index)
+    func token(_ name: String) -> TokenID {
+        contents.withLock { contents in
+            if let known = contents.tokens[CodeUnitKey(name)] { return known }
+            let token = Self.firstToken + TokenID(contents.names.count)
+            contents.names.append(name)
+            contents.tokens[CodeUnitKey(name)] = token
+            return token
+        }
     }
 }
 
 extension Transaction {
-    /// Makes a node that exists only in the results of this transaction.
+    /// Makes a node that exists only in results.
     package func addVirtualNode(labels: [String], properties: [(key: String, value: Value)]) -> NodeID {
-        let labels = labels.map { virtualToken(.label, $0) }
-        return virtual.add(.init(labels: labels, properties: virtualProperties(properties)))
+        ownVirtual.add(VirtualEntities.Node(labels: labels, properties: properties))
     }
 
     /// The same for a relationship between two of them.
     package func addVirtualRelationship(
         type: String, from start: NodeID, to end: NodeID, properties: [(key: String, value: Value)]
     ) -> RelationshipID {
-        let type = virtualToken(.relationshipType, type)
-        return virtual.add(type: type, from: start, to: end, virtualProperties(properties))
+        ownVirtual.add(VirtualEntities.Relationship(type: type, start: start, end: end, properties: properties))
     }
 
-    /// A property of a virtual entity by its name, which the store may not know; nil for other values.
-    package func virtualProperty(_ key: String, of entity: Value) -> Value? {
-        let properties: [(key: TokenID, value: Value)]? =
+    /// From now on both know the virtual entities that either makes. Call it on the thread that uses the other one.
+    package func shareVirtualEntities(of other: Transaction) {
+        if other !== self, virtual?.isEmpty ?? true { virtual = other.ownVirtual }
+    }
+
+    /// A property of a virtual entity by its name, which the store may not know; null if it has none.
+    ///
+    /// - Throws: `.entityNotFound` for one that another transaction has made.
+    package func virtualProperty(_ key: String, of entity: Value) throws(GraphError) -> Value {
+        let properties: VirtualEntities.Properties? =
             switch entity {
-            case .node(let id): virtualNode(id)?.properties
-            case .relationship(let id): virtualRelationship(id)?.properties
+            case .node(let id): virtual?[id]?.properties
+            case .relationship(let id): virtual?[id]?.properties
             default: nil
             }
-        return properties?.first { codeUnitsEqual(name(.propertyKey, $0.key), key) }?.value
+        guard let properties else {
+            throw GraphError(
+                .entityNotFound,
+                "this virtual \(entity.kindName.lowercased()) has ended with its transaction: pass its properties instead"
+            )
+        }
+        return properties.first { codeUnitsEqual($0.key, key) }?.value ?? .null
     }
 
     /// Throws `.entityNotFound` for a virtual entity, and for any other id that the store has never given out. Operators
@@ -89,21 +131,34 @@ extension Transaction {
                 : "\(entity) is virtual, not part of the graph: read its labels, type and properties instead")
     }
 
-    private func virtualToken(_ kind: TokenKind, _ name: String) -> TokenID {
-        token(kind, name) ?? virtual.token(name)
+    var hasVirtualEntities: Bool { virtual?.isEmpty == false }
+
+    private var ownVirtual: VirtualEntities {
+        if let virtual { return virtual }
+        let made = VirtualEntities()
+        virtual = made
+        return made
     }
 
-    private func virtualProperties(_ properties: [(key: String, value: Value)]) -> [(key: TokenID, value: Value)] {
+    private func virtualToken(_ kind: TokenKind, _ name: String) -> TokenID {
+        token(kind, name) ?? ownVirtual.token(name)
+    }
+
+    private func withTokens(_ properties: VirtualEntities.Properties) -> [(key: TokenID, value: Value)] {
         properties.map { (virtualToken(.propertyKey, $0.key), $0.value) }
     }
 
-    func virtualNode(_ id: NodeID) -> VirtualEntities.Node? {
-        let index = VirtualEntities.index(of: id.rawValue)
-        return index < virtual.nodes.count ? virtual.nodes[index] : nil
+    func virtualNode(_ id: NodeID) -> (labels: [TokenID], properties: [(key: TokenID, value: Value)])? {
+        virtual?[id].map { ($0.labels.map { virtualToken(.label, $0) }, withTokens($0.properties)) }
     }
 
-    func virtualRelationship(_ id: RelationshipID) -> VirtualEntities.Relationship? {
-        let index = VirtualEntities.index(of: id.rawValue)
-        return index < virtual.relationships.count ? virtual.relationships[index] : nil
+    func virtualRelationship(_ id: RelationshipID) -> (
+        record: RelationshipRecord, properties: [(key: TokenID, value: Value)]
+    )? {
+        guard let found = virtual?[id] else { return nil }
+        let type = virtualToken(.relationshipType, found.type)
+        return (
+            RelationshipRecord(id: id, type: type, start: found.start, end: found.end), withTokens(found.properties)
+        )
     }
 }
