@@ -49,6 +49,20 @@ public final class PreparedQuery: Sendable {
         return plan.columns.isEmpty ? .writes : .readsAndWrites
     }
 
+    /// The kind as Neo4j's clients know it: `r`, `w`, `rw` or `s`. In Neo4j, what concerns the whole server is `s` too.
+    package var queryType: String {
+        if changesSystem || plan.asksServer { return "s" }
+        return switch kind {
+        case .reads: "r"
+        case .writes: "w"
+        case .readsAndWrites: "rw"
+        case .changesSchema: "s"
+        }
+    }
+
+    /// See ``ServerOperations/answersAsNeo4j``.
+    package var answersAsNeo4j: Bool { plan.answersAsNeo4j }
+
     /// Whether the plan may be kept for the next time. One with a password may not, nor one that a server may refuse to plan.
     var isCacheable: Bool { !changesSystem }
 

@@ -26,6 +26,7 @@ public final class QueryEngine: Sendable {
         package var extensions = ExtensionCatalog.empty
         /// See ``ServerOperations/answersAsNeo4j``.
         package var answersAsNeo4j: Bool = false
+        package var defaultsToCypher25: Bool = false
         /// Whether rules are counted and verified for all plans, as they are for EXPLAIN.
         package var tracesRules = checksInvariants
         package var costModel: any CostModel = StandardCostModel()
@@ -218,7 +219,9 @@ public final class QueryEngine: Sendable {
     ) throws(GraphError) -> PreparedQuery {
         let control = transaction.cancellation as? ExecutionControl
         var memory = MemoryMeter(.queries, in: transaction.memory)
-        let query = try Parser.parse(text, dialect: dialect) { byteCount throws(GraphError) in
+        let query = try Parser.parse(
+            text, dialect: dialect, isCypher25: options.defaultsToCypher25, answersAsNeo4j: options.answersAsNeo4j
+        ) { byteCount throws(GraphError) in
             try control?.check()
             try memory.resize(to: byteCount)
         }

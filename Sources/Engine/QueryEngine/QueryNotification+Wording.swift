@@ -26,6 +26,11 @@ extension QueryNotification {
                     "Statement.UnsatisfiableRelationshipTypeExpression", status: "01N61", .warning, "GENERIC",
                     title: "No relationship can match this pattern.",
                     "A relationship has exactly one type. For one of several, write A|B.")
+            case .repeatedRelationship(let name):
+                self.init(
+                    "Statement.RepeatedRelationshipReference", status: "01N63", .warning, "GENERIC",
+                    title: "No path can match this pattern.",
+                    "A MATCH uses each relationship once, and `\(name)` stands for two. Give one another name.")
             case .hintedIndexNotFound(let labelOrType, let keys):
                 self.init(
                     "Schema.HintedIndexNotFound", status: "01N31", .warning, "HINT",
@@ -54,10 +59,24 @@ extension QueryNotification {
                     "Statement.ParameterNotProvided", status: "01N60", .warning, "GENERIC",
                     title: "The statement uses a parameter that was not given.",
                     "It could not run without a value for: \(names.joined(separator: ", ")).")
+            case .ruleExists:
+                self.init(
+                    "Schema.IndexOrConstraintAlreadyExists", status: "00NA0", .information, "SCHEMA",
+                    title: "The statement has no effect.",
+                    "An index or a constraint of this name or kind exists already.")
+            case .ruleDoesNotExist:
+                self.init(
+                    "Schema.IndexOrConstraintDoesNotExist", status: "00NA1", .information, "SCHEMA",
+                    title: "The statement has no effect.", "There is no index or constraint of this name.")
             case .requestCommitted(let text):
                 self.init(
                     "Request.AlreadyCommitted", status: "03N00", .information, "GENERIC",
                     title: "The request was committed before.", text)
+            case .unboundedShortestPath:
+                self.init(
+                    "Statement.UnboundedVariableLengthPattern", status: "03N91", .information, "PERFORMANCE",
+                    title: "A shortest path has no upper bound.",
+                    "Where there is no path, the search visits all that it can reach. Bound it, as in [*..10].")
             case .cartesianProduct:
                 self.init(
                     "Statement.CartesianProduct", status: "03N90", .information, "PERFORMANCE",

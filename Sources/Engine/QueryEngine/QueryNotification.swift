@@ -8,6 +8,8 @@ package struct QueryNotification: Sendable {
         case unknownLabel(String), unknownType(String), unknownProperty(String)
         /// No relationship can have the types that a pattern asks for.
         case unsatisfiableTypes
+        /// A variable stands for two relationships of one MATCH.
+        case repeatedRelationship(String)
         case hintedIndexNotFound(labelOrType: String, keys: [String])
         case hintNotObeyed(String, reason: String)
         /// An option that only Neo4j needs, as the message names it.
@@ -15,9 +17,12 @@ package struct QueryNotification: Sendable {
         case unknownOption(String)
         /// A part of a pattern is connected with no other, and is scanned for each row.
         case cartesianProduct
+        case unboundedShortestPath
         /// What a procedure or function has said while it ran.
         case procedureWarning(String)
         case parametersNotProvided([String])
+        /// IF NOT EXISTS has found an index or a constraint, or IF EXISTS has found none.
+        case ruleExists, ruleDoesNotExist
         /// The statement was skipped, because its request is committed. With the description.
         case requestCommitted(String)
 
@@ -37,7 +42,8 @@ package struct QueryNotification: Sendable {
             case .unknownProperty(let name): transaction.token(.propertyKey, name) == nil
             case .hintedIndexNotFound(let labelOrType, let keys): !Self.hasIndex(labelOrType, keys, in: transaction)
             case .unsatisfiableTypes, .hintNotObeyed, .ignoredDirective, .unknownOption, .cartesianProduct: true
-            case .procedureWarning, .parametersNotProvided, .requestCommitted: true
+            case .procedureWarning, .parametersNotProvided, .requestCommitted, .repeatedRelationship: true
+            case .ruleExists, .ruleDoesNotExist, .unboundedShortestPath: true
             }
         }
 

@@ -41,6 +41,13 @@ public final class QueryOrigin: Sendable {
         noted = BriefMutex(metadata)
     }
 
+    /// The same client, with a note about its transaction.
+    package func noting(_ metadata: MapValue) -> QueryOrigin {
+        QueryOrigin(
+            connection: connection, clientAddress: clientAddress, user: user, database: database, metadata: metadata,
+            access: access, serverAddress: serverAddress)
+    }
+
     /// Notes something else about the transaction.
     func note(_ metadata: MapValue) { noted.withLock { $0 = metadata } }
 }

@@ -21,6 +21,8 @@ public struct QueryStatistics: Sendable, Equatable {
     private static let warningCountMaximum = 16
     /// After EXPLAIN, the parameters without which the query could not have run.
     var missingParameters: [String] = []
+    /// Why a command with IF EXISTS or IF NOT EXISTS has changed nothing.
+    var reasonForNoChange: QueryNotification.Subject?
 
     public init() {}
 
@@ -56,6 +58,7 @@ public struct QueryStatistics: Sendable, Equatable {
         changes.plan = nil
         changes.warnings = []
         changes.missingParameters = []
+        changes.reasonForNoChange = nil
         return changes != QueryStatistics()
     }
 }

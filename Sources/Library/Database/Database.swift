@@ -156,6 +156,7 @@ public final class Database: Sendable {
         var engineOptions = QueryEngine.Options()
         engineOptions.extensions = common.options.withLock { $0.all.operations.extensions }
         engineOptions.answersAsNeo4j = common.options.withLock { $0.all.operations.answersAsNeo4j }
+        engineOptions.defaultsToCypher25 = common.options.withLock { $0.all.operations.defaultsToCypher25 }
         engineOptions.planCacheByteCountMaximum = min(
             engineOptions.planCacheByteCountMaximum, context.memory.limit / 16)
         engine = QueryEngine(engineOptions, beside: otherEngine)

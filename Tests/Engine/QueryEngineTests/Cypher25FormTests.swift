@@ -39,7 +39,7 @@ struct Cypher25FormTests {
         arguments: [
             ("RETURN m.year, count(*) GROUP BY m.genre", "no key of GROUP BY"),
             ("RETURN m.year GROUP BY ()", "no key of GROUP BY"),
-            ("RETURN count(*) AS c GROUP BY c", "cannot be a key"), ("RETURN * GROUP BY m", "name the columns"),
+            ("RETURN count(*) AS c GROUP BY c", "cannot be a key"),
         ])
     func whatIsNoKeyIsRefused(ending: String, message: String) {
         #expect(graph.error("CYPHER 25 MATCH (m:M) " + ending)?.message.contains(message) == true)

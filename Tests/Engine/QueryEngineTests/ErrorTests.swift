@@ -13,7 +13,7 @@ import Testing
             ("MATCH (n)\nRETURN m", 2, 8, "not defined"), ("MATCH (n) RETURN n.x +", 1, 23, "expected an expression"),
             ("MATCH (n) RETURN foo(n)", 1, 18, "Unknown function"), ("RETURN head(1, 2)", 1, 8, "takes 1 argument"),
             ("RETURN substring('a')", 1, 8, "2 to 3 arguments"),
-            ("MATCH (n)-[r]->(m)-[r]->(o) RETURN n", 1, 19, "two relationships"),
+            ("MATCH (n)-[r]->(m)-[r*]->(o) RETURN n", 1, 19, "two relationships"),
             ("MATCH (n)-[n]->(m) RETURN n", 1, 10, "cannot be a relationship"),
             ("MATCH (n)-[r]->(r) RETURN n", 1, 10, "cannot be a relationship"),
             ("MATCH (n) WITH count(n) RETURN 1", 1, 16, "AS name"), ("RETURN 'abc", 1, 8, "never closed"),

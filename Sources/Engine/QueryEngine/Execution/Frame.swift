@@ -186,6 +186,7 @@ final class Frame {
         stackFloor = outer.stackFloor
         profile = outer.profile
         instant = outer.statementInstant
+        transaction.shareVirtualEntities(of: outer.transaction)
         use(transaction)
     }
 
@@ -199,6 +200,7 @@ final class Frame {
     func exchange(_ transaction: Transaction) -> Transaction {
         let before = self.transaction
         if before === transaction { return before }
+        transaction.shareVirtualEntities(of: before)
         use(transaction)
         forgetGraph()
         return before
@@ -308,8 +310,11 @@ final class Frame {
         let token = token(key)
         hitCount &+= 1
         if token != noToken, let value = transaction.property(token, ofNode: NodeID(id)) { return value }
+        if case let node = Value.node(NodeID(id)), node.isVirtual {
+            return try transaction.virtualProperty(name(key), of: node)
+        }
         if !isReadOnly, !transaction.nodeExists(NodeID(id)) {
-            throw GraphError(.entityNotFound, "Node \(id) has been deleted in this transaction")
+            throw GraphError(.entityNotFound, "Node \(id) has been deleted in this transaction").with(.deletedEntity)
         }
         if missingIsError {
             throw GraphError(.propertyNotFound, "The property '\(name(key))' does not exist on Node[\(id)]")
@@ -323,8 +328,12 @@ final class Frame {
         if token != noToken, let value = transaction.property(token, ofRelationship: RelationshipID(id)) {
             return value
         }
+        if case let relationship = Value.relationship(RelationshipID(id)), relationship.isVirtual {
+            return try transaction.virtualProperty(name(key), of: relationship)
+        }
         if !isReadOnly, transaction.relationship(RelationshipID(id)) == nil {
-            throw GraphError(.entityNotFound, "Relationship \(id) has been deleted in this transaction")
+            throw GraphError(.entityNotFound, "Relationship \(id) has been deleted in this transaction").with(
+                .deletedEntity)
         }
         if missingIsError {
             throw GraphError(.propertyNotFound, "The property '\(name(key))' does not exist on Relationship[\(id)]")

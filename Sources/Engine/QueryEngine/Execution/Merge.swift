@@ -114,7 +114,8 @@ private final class MergeOperator: BatchingOperator {
         if let missing = properties.first(where: { $0.value.isNull }) {
             throw GraphError(
                 .semanticError,
-                "Cannot merge with a null property: '\(missing.key)' is null, and null equals nothing")
+                "Cannot merge with a null property: '\(missing.key)' is null, and null equals nothing"
+            ).with(.mergeOfNull)
         }
         return properties
     }

@@ -58,6 +58,7 @@ private final class SchemaChangeOperator: Operator {
                     throw GraphError(code, conflict.opening + error.message)
                 }
             }
+            if !frame.statistics.containsUpdates { frame.statistics.reasonForNoChange = .ruleExists }
             if ifNotExists, rule != .index { try changes.awaitConstraintOfAnother(rule, on: target, keys) }
         case .drop(let name, let ifExists, let isConstraint):
             let name = try resolve(name)
@@ -66,7 +67,10 @@ private final class SchemaChangeOperator: Operator {
                     frame.warn("The index `\(name)` stays: labels and types are always indexed.")
                     return true
                 }
-                if ifExists { return true }
+                if ifExists {
+                    frame.statistics.reasonForNoChange = .ruleDoesNotExist
+                    return true
+                }
                 throw GraphError(
                     isConstraint ? .constraintDropFailed : .indexDropFailed,
                     "there is no \(isConstraint ? "constraint" : "index") with the name `\(name)`")

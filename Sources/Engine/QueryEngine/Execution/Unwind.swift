@@ -26,7 +26,7 @@ private final class UnwindOperator: BatchingOperator {
             let unwound = try plan.list.evaluate(frame, row)
             switch unwound {
             case .null: continue
-            case .list(let list):
+            case .list(let list) where list.typeApart == nil:
                 if try !emit(list.elements[...], row, batch) { return false }
             // A single value counts as a list with one element.
             case let value: if try !emit([value], row, batch) { return false }

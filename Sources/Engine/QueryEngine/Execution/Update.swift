@@ -126,6 +126,7 @@ extension Frame {
     func set(_ key: String, _ value: Value, of entity: Value) throws(GraphError) {
         switch entity {
         case .null: return
+        case _ where DeletedEntities.include(entity, in: self): if value.isNull { return }
         case .node(let id):
             // Removing a property that the node does not have changes nothing, and does not count.
             if !value.isNull {
@@ -153,6 +154,9 @@ extension Frame {
     fileprivate func setAll(_ source: Value, _ adds: Bool, of entity: Value) throws(GraphError) {
         if entity.isNull { return }
         let wanted = try map(source)
+        if DeletedEntities.include(entity, in: self) {
+            return statistics.propertiesSet += wanted.count { !$0.value.isNull }
+        }
         switch entity {
         case .node(let id): if wanted.isEmpty { try transaction.touch(.node(id)) }
         case .relationship(let id): if wanted.isEmpty { try transaction.touch(.relationship(id)) }

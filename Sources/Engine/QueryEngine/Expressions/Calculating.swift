@@ -50,7 +50,7 @@ enum Calculating {
         case .subtract: result = x.subtractingReportingOverflow(y)
         case .multiply: result = x.multipliedReportingOverflow(by: y)
         case .divide, .modulo:
-            guard y != 0 else { throw GraphError(.arithmeticError, "/ by zero") }
+            guard y != 0 else { throw GraphError(.arithmeticError, "/ by zero").with(.divisionByZero) }
             if case .divide = operation {
                 result = x.dividedReportingOverflow(by: y)
             } else {
@@ -59,7 +59,8 @@ enum Calculating {
         case .power: return .float(pow(Double(x), Double(y)))
         }
         guard !result.overflow else {
-            throw GraphError(.arithmeticError, "\(x) \(symbol(operation)) \(y) does not fit a 64-bit integer")
+            throw GraphError(.arithmeticError, "\(x) \(symbol(operation)) \(y) does not fit a 64-bit integer").with(
+                .numberOutOfRange)
         }
         return .integer(result.partialValue)
     }
@@ -94,6 +95,9 @@ enum Calculating {
         try frame.requireRoom(forValueOf: byteCount)
         try frame.step(forBytes: byteCount)
         switch (a, b) {
+        case (.list(let x), .list(let y)) where (x.typeApart == nil) != (y.typeApart == nil):
+            try frame.step(x.elements.count + y.elements.count)
+            return try frame.list(x.typeApart == nil ? x.elements + [b] : [a] + y.elements)
         case (.list(let x), .list(let y)):
             try frame.step(x.elements.count + y.elements.count)
             return try frame.list(x.elements + y.elements)
@@ -125,7 +129,9 @@ enum Calculating {
         switch a {
         case .null: return .null
         case .integer(let x):
-            guard x != .min else { throw GraphError(.arithmeticError, "-(\(x)) does not fit a 64-bit integer") }
+            guard x != .min else {
+                throw GraphError(.arithmeticError, "-(\(x)) does not fit a 64-bit integer").with(.numberOutOfRange)
+            }
             return .integer(-x)
         case .float(let x): return .float(-x)
         default: throw GraphError(.typeError, "\"-\" needs a number, not \(a.kindName)")

@@ -225,7 +225,7 @@ struct ExpressionCompiler {
         return { frame, row throws(GraphError) in
             switch try entity(frame, row) {
             case .null: return .null
-            case let other where other.isVirtual: return frame.transaction.virtualProperty(key, of: other) ?? .null
+            case let other where other.isVirtual: return try frame.transaction.virtualProperty(key, of: other)
             case .node(let id): return try frame.property(name, ofNode: id.rawValue, missingIsError)
             case .relationship(let id): return try frame.property(name, ofRelationship: id.rawValue, missingIsError)
             case .map(let map): return map[key] ?? .null
@@ -326,7 +326,7 @@ struct ExpressionCompiler {
                 return position >= 0 && position < count ? list.elements[Int(position)] : .null
             case (.map(let map), .string(let key)): return map[key.text] ?? .null
             case (let entity, .string(let key)) where entity.isVirtual:
-                return frame.transaction.virtualProperty(key.text, of: entity) ?? .null
+                return try frame.transaction.virtualProperty(key.text, of: entity)
             case (.node(let id), .string(let key)):
                 guard let token = frame.propertyKeys.token(key, frame.transaction) else { return .null }
                 return frame.transaction.property(token, ofNode: id) ?? .null

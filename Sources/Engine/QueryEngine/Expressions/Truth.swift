@@ -53,7 +53,7 @@ enum Comparing {
         case (.temporal(let x), .temporal(let y)): return Truth(x.content == y.content)
         case (.point, .point): return hasNaN(a) || hasNaN(b) ? .false : Truth(a.order(b) == 0)
         case (.path(let x), .path(let y)): return Truth(x == y)
-        case (.list(let x), .list(let y)): return equal(x.elements, y.elements)
+        case (.list(let x), .list(let y)): return x.typeApart == y.typeApart ? equal(x.elements, y.elements) : .false
         case (.map(let x), .map(let y)): return equal(x, y)
         default: return .false
         }
@@ -116,12 +116,13 @@ enum Comparing {
         case (.temporal(let x), .temporal(let y)):
             // Only ORDER BY puts durations in an order: is a month less than 30 days?
             return x.content.sort == y.content.sort && x.content.sort != .duration ? x.content.order(y.content) : nil
-        case (.list(let x), .list(let y)):
+        case (.list(let x), .list(let y)) where x.typeApart == nil && y.typeApart == nil:
             for (p, q) in zip(x.elements, y.elements) {
                 guard let order = order(p, q, by: unit) else { return nil }
                 if order != 0 { return order }
             }
             return x.elements.count < y.elements.count ? -1 : (x.elements.count == y.elements.count ? 0 : 1)
+        case (.map, .map) where a.uuid != nil || b.uuid != nil: return nil
         case (.map(let x), .map(let y)): return order(sortKey(x), sortKey(y), by: unit)
         default: return nil
         }

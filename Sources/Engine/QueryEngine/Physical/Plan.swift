@@ -33,6 +33,10 @@ struct Plan: Sendable {
     }
 
     let dialect: Dialect
+    let isCypher25: Bool
+    let answersAsNeo4j: Bool
+    /// Whether it only asks about the server, its databases or its users.
+    let asksServer: Bool
     /// In a transaction where one of them does not hold, another plan must run.
     let assumptions: [Assumption]
     let operators: [any OperatorPlan]
@@ -84,6 +88,9 @@ struct Plan: Sendable {
         batchByteCount = options.batchByteCount
         vectorRowCountMinimum = max(1, options.vectorRowCountMinimum)
         dialect = logical.context.dialect
+        isCypher25 = logical.context.query.isCypher25
+        answersAsNeo4j = options.answersAsNeo4j
+        asksServer = logical.context.asksServer && !logical.isWrite
         assumptions = logical.context.assumptions
         columns = logical.columns
         isWrite = logical.isWrite

@@ -25,11 +25,15 @@ public struct PlanDescription: Sendable, Equatable {
     public let columns: [String]
     /// The rules that have changed the plan, with how often each has.
     public let rules: [String: Int]
+    let isCypher25: Bool
+    /// Whether its tree has the root that Neo4j's plans have.
+    let answersAsNeo4j: Bool
 
     /// - Parameter hidesEstimates: then all are 1. They are made from counts of the whole graph.
     init(_ plan: Plan, _ profile: Profile? = nil, hidesEstimates: Bool) {
         operators = Self.operators(plan.recorded, profile, hidesEstimates)
         columns = plan.columns.map(\.name)
+        (isCypher25, answersAsNeo4j) = (plan.isCypher25, plan.answersAsNeo4j)
         rules = Dictionary(uniqueKeysWithValues: plan.firedRules.map { ($0.rawValue, $1) })
     }
 

@@ -5,35 +5,86 @@ internal import Storage
 
 // Procedures that describe the graph: the names in use, and the properties of entities.
 extension Procedure {
-    static let graphProcedures: [Procedure] = [
-        Procedure("db.labels", gives: ["label": .string], "All labels that nodes have.") { frame, _ in
-            labelsInUse(frame).map { [.string($0)] }
-        },
-        Procedure(
-            "db.relationshipTypes", gives: ["relationshipType": .string], "All types that relationships have."
-        ) { frame, _ in typesInUse(frame).map { [.string($0)] } },
-        Procedure("db.propertyKeys", gives: ["propertyKey": .string], "All names that properties ever had.") {
-            frame, _ in
-            names(frame, .propertyKey) { _ in true }.map { [.string($0)] }
-        },
-        Procedure(
-            "db.schema.nodeTypeProperties",
-            gives: [
-                "nodeType": .string, "nodeLabels": .strings, "propertyName": .string, "propertyTypes": .strings,
-                "mandatory": .boolean,
-            ],
-            "The properties that nodes of each set of labels have. Reads every node."
-        ) { frame, _ throws(GraphError) in try nodeTypeProperties(frame) },
-        Procedure(
-            "db.schema.relTypeProperties",
-            gives: ["relType": .string, "propertyName": .string, "propertyTypes": .strings, "mandatory": .boolean],
-            "The properties that relationships of each type have. Reads every relationship."
-        ) { frame, _ throws(GraphError) in try relationshipTypeProperties(frame) },
-        Procedure(
-            "db.schema.visualization", gives: ["nodes": .nodes, "relationships": .relationships],
-            "A node for each label, and a relationship for each type that leads from one label to another. Reads every relationship."
-        ) { frame, _ throws(GraphError) in try visualization(frame) },
-    ]
+    static let graphProcedures: [Procedure] =
+        [
+            Procedure("db.labels", gives: ["label": .string], "All labels that nodes have.") { frame, _ in
+                listedNames(frame, .label).map { [.string($0)] }
+            },
+            Procedure(
+                "db.relationshipTypes", gives: ["relationshipType": .string], "All types that relationships have."
+            ) { frame, _ in listedNames(frame, .relationshipType).map { [.string($0)] } },
+            Procedure("db.propertyKeys", gives: ["propertyKey": .string], "All names that properties ever had.") {
+                frame, _ in
+                names(frame, .propertyKey) { _ in true }.map { [.string($0)] }
+            },
+            Procedure(
+                "db.schema.visualization", gives: ["nodes": .nodes, "relationships": .relationships],
+                "A node for each label, and a relationship for each type that leads from one label to another. Reads every relationship."
+            ) { frame, _ throws(GraphError) in try visualization(frame) },
+        ] + typeProcedures(isCypher25: false)
+
+    /// What Cypher 25 calls in place of the procedures of these names.
+    static let variantsInCypher25: [Procedure] = typeProcedures(isCypher25: true)
+
+    private static func typeProcedures(isCypher25: Bool) -> [Procedure] {
+        [
+            Procedure(
+                "db.schema.nodeTypeProperties",
+                gives: [
+                    "nodeType": .string, "nodeLabels": .strings, "propertyName": .string, "propertyTypes": .strings,
+                    "mandatory": .boolean,
+                ],
+                "The properties that nodes of each set of labels have. Reads every node."
+            ) { frame, _ throws(GraphError) in try nodeTypeProperties(frame, TypeNames(frame, isCypher25: isCypher25))
+            },
+            Procedure(
+                "db.schema.relTypeProperties",
+                gives: ["relType": .string, "propertyName": .string, "propertyTypes": .strings, "mandatory": .boolean],
+                "The properties that relationships of each type have. Reads every relationship."
+            ) { frame, _ throws(GraphError) in
+                try relationshipTypeProperties(frame, TypeNames(frame, isCypher25: isCypher25))
+            },
+        ]
+    }
+
+    private enum TypeNames {
+        case martlet, neo4j5, cypher25
+
+        init(_ frame: Frame, isCypher25: Bool) {
+            let answersAsNeo4j = frame.operations?.answersAsNeo4j ?? false
+            self = !answersAsNeo4j ? .martlet : isCypher25 ? .cypher25 : .neo4j5
+        }
+
+        func name(of value: Value) -> String {
+            switch self {
+            case .martlet: value.kindName
+            case .neo4j5: Self.javaName(of: value)
+            case .cypher25: ValueType(of: value)?.text() ?? "NULL"
+            }
+        }
+
+        /// An empty list is one of strings in Neo4j 5.
+        private static func javaName(of value: Value) -> String {
+            switch value {
+            case .integer: "Long"
+            case .float: "Double"
+            case .bytes: "ByteArray"
+            case .list(let list) where list.elements.contains(where: { TypeSet($0) == .float }): "DoubleArray"
+            case .list(let list): (list.elements.first.map(javaName) ?? "String") + "Array"
+            default: value.kindName
+            }
+        }
+    }
+
+    /// The labels or types in use. Neo4j also lists those that only an index or a constraint has.
+    private static func listedNames(_ frame: Frame, _ kind: TokenKind) -> [String] {
+        let inUse = kind == .label ? labelsInUse(frame) : typesInUse(frame)
+        // A restricted user must not learn names from the schema.
+        guard frame.operations?.answersAsNeo4j == true, frame.control.filter == nil else { return inUse }
+        let rules = frame.transaction.schemaRules.filter { ($0.entity == .node) == (kind == .label) }
+        let all = Set(inUse.map(CodeUnitKey.init) + rules.map { CodeUnitKey(frame.transaction.name(kind, $0.token)) })
+        return all.map(\.text).sorted { codeUnitOrder($0, $1) < 0 }
+    }
 
     static func labelsInUse(_ frame: Frame) -> [String] {
         names(frame, .label) { frame.transaction.nodeCount(label: $0) > 0 }
@@ -55,25 +106,12 @@ extension Procedure {
         var entityCount = 0
         var properties: [TokenID: (count: Int, types: Set<String>)] = [:]
 
-        mutating func add(_ found: [(key: TokenID, value: Value)], namesAsNeo4j: Bool) {
+        mutating func add(_ found: [(key: TokenID, value: Value)], names: TypeNames) {
             entityCount += 1
             for (key, value) in found {
-                properties[key, default: (0, [])].types.insert(
-                    namesAsNeo4j ? Self.neo4jName(of: value) : value.kindName)
+                properties[key, default: (0, [])].types.insert(names.name(of: value))
             }
             for (key, _) in found { properties[key]?.count += 1 }
-        }
-
-        /// Neo4j 5 has Java's names. An empty list is one of strings there.
-        private static func neo4jName(of value: Value) -> String {
-            switch value {
-            case .integer: "Long"
-            case .float: "Double"
-            case .bytes: "ByteArray"
-            case .list(let list) where list.elements.contains(where: { TypeSet($0) == .float }): "DoubleArray"
-            case .list(let list): (list.elements.first.map(neo4jName) ?? "String") + "Array"
-            default: value.kindName
-            }
         }
 
         func rows(_ frame: Frame, _ first: [Value]) -> [[Value]] {
@@ -87,12 +125,11 @@ extension Procedure {
         }
     }
 
-    private static func nodeTypeProperties(_ frame: Frame) throws(GraphError) -> [[Value]] {
+    private static func nodeTypeProperties(_ frame: Frame, _ names: TypeNames) throws(GraphError) -> [[Value]] {
         var census: [[TokenID]: PropertyCensus] = [:]
-        let namesAsNeo4j = frame.operations?.answersAsNeo4j ?? false
         try frame.forEachNode { id in
             census[frame.transaction.labels(of: id).sorted(), default: PropertyCensus()]
-                .add(frame.transaction.properties(ofNode: id), namesAsNeo4j: namesAsNeo4j)
+                .add(frame.transaction.properties(ofNode: id), names: names)
         }
         let named = census.map { tokens, census in
             (
@@ -106,12 +143,11 @@ extension Procedure {
             }
     }
 
-    private static func relationshipTypeProperties(_ frame: Frame) throws(GraphError) -> [[Value]] {
+    private static func relationshipTypeProperties(_ frame: Frame, _ names: TypeNames) throws(GraphError) -> [[Value]] {
         var census: [TokenID: PropertyCensus] = [:]
-        let namesAsNeo4j = frame.operations?.answersAsNeo4j ?? false
         try frame.forEachRelationship { id, record in
             census[record.type, default: PropertyCensus()].add(
-                frame.transaction.properties(ofRelationship: id), namesAsNeo4j: namesAsNeo4j)
+                frame.transaction.properties(ofRelationship: id), names: names)
         }
         return census.sorted { $0.key < $1.key }.flatMap { type, census in
             census.rows(frame, [.string(":" + frame.transaction.name(.relationshipType, type).cypherName)])

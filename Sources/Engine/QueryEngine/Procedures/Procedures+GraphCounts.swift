@@ -4,15 +4,25 @@ internal import Storage
 
 extension Procedure {
     private static let countsSection = "GRAPH COUNTS"
+    private static let tokensSection: String = "TOKENS"
+
+    private static func tokens(_ frame: Frame) -> Value {
+        let keys = frame.transaction.names(.propertyKey).filter { frame.transaction.token(.propertyKey, $0) != nil }
+        return .map([
+            "labels": .strings(labelsInUse(frame)), "relationshipTypes": .strings(typesInUse(frame)),
+            "propertyKeys": .strings(keys),
+        ])
+    }
 
     static let graphCounts = Procedure(
         "db.stats.retrieve", [.string("section"), .config], gives: ["section": .string, "data": .map],
-        "For the section GRAPH COUNTS: the numbers of entities, and the schema. Reads every relationship."
+        "For the section GRAPH COUNTS: the numbers of entities, and the schema, for which it reads every relationship. For TOKENS: the labels, types and keys."
     ) { frame, arguments throws(GraphError) in
         let section = try arguments.string(0)
+        if section.uppercased() == tokensSection { return [[.string(tokensSection), tokens(frame)]] }
         guard section.uppercased() == countsSection else {
             throw arguments.invalid(
-                "the only section is '\(countsSection)', not '\(section.prefix(60))'. For queries call martlet.slowQueries"
+                "the sections are '\(countsSection)' and '\(tokensSection)', not '\(section.prefix(60))'. For queries call martlet.slowQueries"
             )
         }
         try arguments.options(1, frame) { _ in }

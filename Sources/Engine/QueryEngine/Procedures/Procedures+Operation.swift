@@ -26,6 +26,8 @@ package struct ServerOperations: Sendable {
     package var csvHasBackslashEscapes = false
     /// `martlet.compatibility=neo4j`, for the differences that have no setting of their own.
     package var answersAsNeo4j: Bool = false
+    /// Whether openCypher without a prefix is Cypher 25.
+    package var defaultsToCypher25: Bool = false
 
     package init() {}
 }

@@ -69,7 +69,7 @@ struct TableCommand: Sendable {
 
     /// What the words of a statement ask for.
     struct Request: Sendable {
-        let command: TableCommand
+        var command: TableCommand
         /// nil for all rows.
         let selection: Selection?
         /// A name that is a word, as in SHOW DATABASE neo4j.

@@ -18,25 +18,54 @@ extension TableCommand {
             guard kinds.contains(words) else { return nil }
             return { $0["type"].map { Converting.text($0) == words } ?? false }
         },
-        rows: { frame, _ in LookupIndex.listed(in: frame).map(\.row) + indexRows(frame) })
+        rows: { frame, _ in ordered(LookupIndex.listed(in: frame).map(\.row) + indexRows(frame), frame) })
 
-    static let showConstraints = TableCommand(
-        "CONSTRAINTS", singular: "CONSTRAINT",
+    static let showConstraints = showConstraints(
         gives: [
             "id": .integer, "name": .string, "type": .string, "entityType": .string, "labelsOrTypes": .strings,
             "properties": .strings, "ownedIndex": .string, "propertyType": .string, "options*": .map,
             "createStatement*": .string,
+        ], adapting: { $0 })
+
+    /// Cypher 25 has two further columns, and other names for uniqueness.
+    static let showConstraintsInCypher25: TableCommand = showConstraints(
+        gives: [
+            "id": .integer, "name": .string, "type": .string, "entityType": .string, "labelsOrTypes": .strings,
+            "properties": .strings, "enforcedLabel": .string, "classification*": .string, "ownedIndex": .string,
+            "propertyType": .string, "options*": .map, "createStatement*": .string,
         ],
-        earlier: ["state": .string, "failureMessage": .string],
-        needs: .read,
-        selection: { words in
-            guard let kinds = constraintKinds(words) else { return nil }
-            return { row in kinds.contains { $0 == row["kind"].map { Converting.text($0) } } }
-        },
-        isHidden: { row, yielded in
-            row["state"] == .string("FAILED") && !yielded.contains("state") && !yielded.contains("failureMessage")
-        },
-        rows: { frame, _ in constraintRows(frame, withFailed: true) })
+        adapting: { row in
+            var row = row
+            row["classification"] = .string("undesignated")
+            if row["kind"]?.scalarText.hasSuffix("UNIQUENESS") == true, let entity = row["entityType"] {
+                row["type"] = .string(entity.scalarText + "_PROPERTY_UNIQUENESS")
+            }
+            return row
+        })
+
+    private static func showConstraints(
+        gives fields: KeyValuePairs<String, SignatureType>, adapting adapt: @escaping @Sendable (Row) -> Row
+    ) -> TableCommand {
+        TableCommand(
+            "CONSTRAINTS", singular: "CONSTRAINT",
+            gives: fields,
+            earlier: ["state": .string, "failureMessage": .string],
+            needs: .read,
+            selection: { words in
+                guard let kinds = constraintKinds(words) else { return nil }
+                return { row in kinds.contains { $0 == row["kind"].map { Converting.text($0) } } }
+            },
+            isHidden: { row, yielded in
+                row["state"] == .string("FAILED") && !yielded.contains("state") && !yielded.contains("failureMessage")
+            },
+            rows: { frame, _ in ordered(constraintRows(frame, withFailed: true), frame).map(adapt) })
+    }
+
+    /// Rows come in the order of their creation. Neo4j sorts them by name.
+    private static func ordered(_ rows: [Row], _ frame: Frame) -> [Row] {
+        guard frame.operations?.answersAsNeo4j == true else { return rows }
+        return rows.sorted { ($0["name"] ?? .null).order($1["name"] ?? .null) < 0 }
+    }
 
     static func indexRows(_ frame: Frame) -> [Row] {
         let transaction = frame.transaction

@@ -159,7 +159,7 @@ extension Transaction {
         return GraphError(
             .constraintViolation,
             "\(isNode ? "Node" : "Relationship")(\(other)) already exists with \(isNode ? "label" : "type") `\(name(rule.tokenKind, rule.token))` and \(values.count == 1 ? "property" : "properties") \(values.joined(separator: ", ")): \(isNode ? "node" : "relationship") \(id) cannot have the same (constraint \"\(rule.name)\")"
-        )
+        ).with(.duplicateKey)
     }
 
     private func describe(_ rule: SchemaRule, _ id: UInt64) -> String {

@@ -24,8 +24,9 @@ extension Transaction {
     /// All values come from the segments first. Then those of entities that have changed since are replaced.
     ///
     /// - Returns: false when the values, or others in their segments, do not fit one vector, or when this transaction
-    ///   has deleted one of the entities.
+    ///   has deleted one of the entities, or one is virtual: those have keys that the store does not know.
     package func read(_ key: TokenID, of ids: ContiguousArray<UInt64>, areNodes: Bool, into vector: Vector) -> Bool {
+        if hasVirtualEntities, ids.contains(where: VirtualEntities.isID) { return false }
         if let filter {
             guard unfiltered({ read(key, of: ids, areNodes: areNodes, into: vector) }) else { return false }
             filter.forEachHidden(key, of: ids, areNodes: areNodes, vector.setNull)
@@ -43,7 +44,7 @@ extension Transaction {
                     countChanged(changed.count, of: key)
                 }
             }
-            if areNodes, virtual.nodes.isEmpty, ownChanges(ofProperty: key, areNodes: true) == nil {
+            if areNodes, !hasVirtualEntities, ownChanges(ofProperty: key, areNodes: true) == nil {
                 return changed.withUnsafeBufferPointer { readVersions(key, of: ids, rows: $0, into: vector) }
             }
             if areNodes, changed.count > 1 { prefetch(nodes: ArraySlice(changed.map { ids[$0] })) }
@@ -275,7 +276,7 @@ extension Transaction {
     /// The same for some of the entities that this transaction has changed, and for virtual ones.
     func forEachOwn(_ drafts: IDGroups?, among ids: UnsafeBufferPointer<UInt64>, _ body: (Int) -> Void) {
         if let drafts { for row in ids.indices where drafts.mayHave(ids[row]) && ids[row] != .max { body(row) } }
-        if !virtual.nodes.isEmpty || !virtual.relationships.isEmpty {
+        if hasVirtualEntities {
             for row in ids.indices where ids[row] >= VirtualEntities.idMinimum && ids[row] != .max { body(row) }
         }
     }

@@ -70,7 +70,7 @@ public final class Transaction {
     /// When it began, since 1970; 0 unless its changes are captured.
     private var startMilliseconds: Int64 = 0
     /// What exists only in results.
-    var virtual = VirtualEntities()
+    var virtual: VirtualEntities?
     var decodedColumns = DecodedColumns()
     var ownSearches: [(rule: SchemaRuleID, search: OwnSearch)] = []
     /// The unique keys of the first so many changes, which have passed the check.
@@ -175,7 +175,7 @@ public final class Transaction {
                 throw GraphError(
                     .constraintViolation,
                     "Node \(id) cannot be deleted, it still has \(count) relationship(s): delete them first, or use DETACH DELETE"
-                )
+                ).with(.nodeHasRelationships)
             }
         }
         var cost = try CommitCost(of: writes, over: state)
@@ -365,7 +365,7 @@ public final class Transaction {
         if token & Command.provisionalBit != 0 {
             let index = Int(token & ~Command.provisionalBit)
             if let writes, index < writes.newNames.count { return writes.newNames[index].name }
-            if let name = virtual.name(token) { return name }
+            if let name = virtual?.name(token) { return name }
         }
         return state.tokens.name(kind, token) ?? "?\(token)"
     }

@@ -30,6 +30,8 @@ struct ColumnAssignment: Sendable {
         guard ColumnWriter.suits(frame) else { return false }
         let batch = frame.batch
         let ids = batch.columns[target.index].ids
+        func isDeleted(_ row: Int) -> Bool { DeletedEntities.include(batch.value(target, row), in: frame) }
+        if DeletedEntities.exist(in: frame), ids.indices.contains(where: isDeleted) { return false }
         guard !ids.contains(noID), !readsTarget || Self.areDistinct(ids), mapSlots.allSatisfy(batch.hasOnlyMaps),
             let columns = properties.evaluate(with: &vectors, frame), columns.allSatisfy(\.values.hasAllValues),
             var writer = ColumnWriter(frame.transaction, columns)

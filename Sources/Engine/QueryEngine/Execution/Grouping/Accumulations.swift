@@ -123,7 +123,7 @@ enum Sum: Accumulation {
                 return try durations.result("sum", hasNumbers: wide.whole != nil || wide.float != nil)
             }
             guard let whole = Int64(exactly: wide.whole ?? 0) else {
-                throw GraphError(.arithmeticError, "sum() does not fit a 64-bit integer")
+                throw GraphError(.arithmeticError, "sum() does not fit a 64-bit integer").with(.numberOutOfRange)
             }
             return wide.float.map { .float($0 + Double(whole)) } ?? .integer(whole)
         }

@@ -130,7 +130,7 @@ private final class PathSelectionOperator: BatchingOperator {
     ) throws(GraphError) -> Bool {
         var length = max(lengthMinimum, search.states[end].distance)
         while missingCount > 0, length <= search.lengthMaximum {
-            var trails = try TrailSearch(to: end, length: length, search)
+            var trails = try TrailSearch(to: end, length: length, allowsRepeats: plan.step.allowsRepeats, search)
             var hasFound = false
             while missingCount > 0, try trails.advance() {
                 guard fill(trails.matches), try passesWholeTests() else { continue }

@@ -1,6 +1,7 @@
 internal import GraphModel
 
-/// Lists the paths of one length that lead to a state of a ``PatternSearch``. No relationship occurs twice in a path.
+/// Lists the paths of one length that lead to a state of a ``PatternSearch``. No relationship occurs twice in a path,
+/// unless repeats are allowed.
 ///
 /// It goes backwards, depth first, and leaves a way as soon as the distances show that it would become too long.
 struct TrailSearch {
@@ -13,6 +14,7 @@ struct TrailSearch {
 
     private let search: PatternSearch
     private let length: Int
+    private let allowsRepeats: Bool
     private var levels: [Level]
     private var trail = RelationshipTrail()
     /// States from which only a relationship of the trail leads back to the start.
@@ -24,7 +26,8 @@ struct TrailSearch {
     /// a search of all that can be reached.
     private static let detourWithoutProof = 2
 
-    init(to end: Int, length: Int, _ search: PatternSearch) throws(GraphError) {
+    init(to end: Int, length: Int, allowsRepeats: Bool, _ search: PatternSearch) throws(GraphError) {
+        self.allowsRepeats = allowsRepeats
         self.search = search
         self.length = length
         mayBeLonger = length <= search.states[end].distance + Self.detourWithoutProof
@@ -75,9 +78,10 @@ struct TrailSearch {
 
     private func matcher(at state: Int) -> StretchMatcher { search.matchers[search.states[state].place.stretch] }
 
-    /// Whether an arc has no relationship of the trail.
+    /// Whether the trail may go on by an arc.
     private func isFree(_ arc: PatternSearch.Arc) -> Bool {
-        arc.match.map { !matcher(at: arc.source).overlaps($0, trail) } ?? true
+        if allowsRepeats { return true }
+        return arc.match.map { !matcher(at: arc.source).overlaps($0, trail) } ?? true
     }
 
     /// Whether free arcs lead from the start to a state. It tries the oldest arc first, which is on a shortest way.

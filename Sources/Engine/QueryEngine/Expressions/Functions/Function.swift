@@ -135,7 +135,7 @@ extension Function {
         graphFunctions, listFunctions, scalarFunctions, numberFunctions, trigonometricFunctions, stringFunctions,
         positionFunctions(.codePoint), conversionFunctions, temporalFunctions, durationFunctions, spatialFunctions,
         loadingFunctions, userFunctions, collectionFunctions, vectorFunctions, vectorTypeFunctions, [format],
-        stringNamespaceFunctions,
+        stringNamespaceFunctions, uuidFunctions,
     ].flatMap { $0 }
 
     /// Every function by its name in lower case.

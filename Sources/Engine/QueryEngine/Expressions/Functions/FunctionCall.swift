@@ -18,7 +18,7 @@ extension ExpressionCompiler {
             let advice =
                 context.options.extensions.allFunctions.map(\.name).nearest(to: name).map { "did you mean \($0)()?" }
                 ?? "SHOW FUNCTIONS lists them"
-            throw context.fail("Unknown function '\(name)': \(advice)", at: expression.offset)
+            throw context.fail("Unknown function '\(name)': \(advice)", at: expression.offset).with(.unknownFunction)
         }
         if expression.isRandom || name.hasSuffix(".realtime") { context.randomCallCount += 1 }
         if distinct {

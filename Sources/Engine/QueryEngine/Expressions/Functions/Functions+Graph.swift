@@ -57,6 +57,7 @@ extension Function {
             "The keys of the properties of a node or relationship, or of a map.",
             .reading { frame, value throws(GraphError) in
                 switch value {
+                case _ where DeletedEntities.include(node: value, in: frame): return .list([])
                 case .node, .relationship:
                     try requireUndeleted(value, frame)
                     let isNode = if case .node = value { true } else { false }
@@ -100,7 +101,8 @@ extension Function {
     }
 
     private static func deleted(_ value: Value) -> GraphError {
-        GraphError(.entityNotFound, "the \(value.kindName.lowercased()) has been deleted in this transaction")
+        GraphError(.entityNotFound, "the \(value.kindName.lowercased()) has been deleted in this transaction").with(
+            .deletedEntity)
     }
 
     private static func requireUndeleted(_ value: Value, _ frame: Frame) throws(GraphError) {
@@ -113,6 +115,7 @@ extension Function {
     static func properties(
         _ function: String, _ frame: Frame, _ value: Value
     ) throws(GraphError) -> [(key: String, value: Value)] {
+        if DeletedEntities.include(node: value, in: frame) { return [] }
         try requireUndeleted(value, frame)
         let stored: [(key: TokenID, value: Value)]
         switch value {

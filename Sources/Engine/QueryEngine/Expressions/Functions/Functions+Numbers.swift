@@ -44,7 +44,8 @@ extension Function {
                 switch value {
                 case .integer(let number):
                     guard let magnitude = Int64(exactly: number.magnitude) else {
-                        throw GraphError(.arithmeticError, "abs(\(number)) does not fit a 64-bit integer")
+                        throw GraphError(.arithmeticError, "abs(\(number)) does not fit a 64-bit integer").with(
+                            .numberOutOfRange)
                     }
                     return .integer(magnitude)
                 case .float(let number): return .float(number.magnitude)

@@ -65,7 +65,7 @@ extension Expression {
     /// Whether it calls `rand()` or `randomUUID()`, which an aggregate must not take. Other volatile functions it may.
     var isBuiltInRandom: Bool {
         guard case .function(let name, _, _) = kind else { return false }
-        return isRandom && !Function.traits(of: name).contains(.volatile)
+        return isRandom && name != "uuid" && !Function.traits(of: name).contains(.volatile)
     }
 }
 
