@@ -50,6 +50,8 @@ public final class BoltService: Sendable {
         package var routingLifetime: Milliseconds = 10_000
         /// nil for a server that stands alone.
         package var relays: Relays?
+        /// Gets the name that each client gives itself.
+        package var noticeAgent: @Sendable (String) -> Void = { _ in }
         public init() {}
     }
 
@@ -127,7 +129,12 @@ public final class BoltService: Sendable {
             receiveTimeoutSeconds: Int64(max(1, min(options.receiveTimeout.rawValue / 1000, 86_400))),
             authenticator: options.authenticator, audit: options.audit, allowedOrigins: options.allowedOrigins,
             isBehindProxy: options.routesAtServer,
-            relays: options.relays,
+            relays: options.relays, noticeAgent: options.noticeAgent,
+            advertisedAddress: { [weak self] local in
+                guard let self, !options.routesAtServer else { return nil }
+                if isAdvertised { return address }
+                return local?.ipAddress.map { HostPort(host: $0, port: self.port).description }
+            },
             routes: { [weak self] status, request in
                 guard let self else { return RoutingTable(alone: "") }
                 var table = routingTable(of: status, reachedAt: request.address, zone: request.zone)
@@ -205,6 +212,9 @@ struct BoltBackend: Sendable {
     /// Whether routing tables name only the address that the client has used.
     let isBehindProxy: Bool
     let relays: Relays?
+    let noticeAgent: @Sendable (String) -> Void
+    /// By the address at which a client has connected; nil where this server cannot know it.
+    let advertisedAddress: @Sendable (SocketAddress?) -> String?
     let routes: @Sendable (DatabaseStatus, RouteRequest) -> RoutingTable
 
     var context: ServerContext { defaultDatabase.context }

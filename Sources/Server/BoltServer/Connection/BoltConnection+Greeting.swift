@@ -1,5 +1,6 @@
 internal import BoltProtocol
 internal import GraphModel
+internal import NIOCore
 internal import QueryEngine
 internal import Security
 internal import Synchronization
@@ -10,6 +11,7 @@ extension BoltConnection {
         if isPatched(greeting) { form.usesUTC = true }
         notifications = greeting.notifications
         listing.withLock { $0.userAgent = ListedConnection.shortened(greeting.userAgent) }
+        backend.noticeAgent(greeting.userAgent)
         if let credentials = greeting.credentials { return logOn(credentials, with: greeting) }
         succeed { describe(greeting, &$0) }
         return .done
@@ -24,6 +26,10 @@ extension BoltConnection {
         writer.string("Neo4j/\(neo4jVersion)")
         writer.key("connection_id")
         writer.string(name)
+        if version.major >= 6 {
+            writer.key("protocol_version")
+            writer.string("\(version.major).\(version.minor)")
+        }
         writer.key("hints")
         writer.map(count: 2)
         writer.string("connection.recv_timeout_seconds" as StaticString)
@@ -46,6 +52,10 @@ extension BoltConnection {
         admit(identity)
         succeed { writer in
             if let greeting { describe(greeting, &writer) }
+            if version.hasAdvertisedAddress, let address = backend.advertisedAddress(channel.localAddress) {
+                writer.key("advertised_address")
+                writer.string(address)
+            }
             if !identity.access.allows(.anyUser) {
                 writer.key("credentials_expired")
                 writer.value(true)

@@ -1,6 +1,7 @@
 internal import Database
 internal import FileSystem
 internal import GraphModel
+internal import QueryEngine
 
 /// Where a client's transaction runs, and what the client has asked for as far as it shapes the responses.
 struct TransactionSettings {

@@ -2,6 +2,7 @@ internal import BoltProtocol
 internal import Database
 package import GraphModel
 package import NIOCore
+internal import QueryEngine
 
 extension BoltRequest {
     /// Reads one message.
@@ -130,7 +131,7 @@ extension Greeting {
 
 extension NotificationFilter {
     init(_ fields: MapValue) throws(GraphError) {
-        minimumSeverity = try fields.checkedString("notifications_minimum_severity")
+        self.init(minimumSeverity: try fields.checkedString("notifications_minimum_severity"))
         for key in ["notifications_disabled_categories", "notifications_disabled_classifications"] {
             guard let names = try fields.list(key) else { continue }
             disabledCategories = names.compactMap { if case .string(let name) = $0 { name.text } else { nil } }

@@ -1,6 +1,7 @@
 package import Database
 package import GraphModel
 internal import NIOCore
+internal import QueryEngine
 
 /// What a client asks for in one message. The large cases are boxed, because a request is copied several times.
 package enum BoltRequest: Sendable {

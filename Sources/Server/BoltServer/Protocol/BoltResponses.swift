@@ -1,4 +1,5 @@
 package import BoltProtocol
+internal import GraphModel
 internal import NIOCore
 internal import QueryEngine
 
@@ -28,6 +29,12 @@ extension PackStreamWriter {
             string(failure.status)
             key("description")
             string(failure.description)
+            key("diagnostic_record")
+            writeDiagnosticRecord(failure.classification)
+            if let cause = failure.cause {
+                key("cause")
+                write(cause, of: failure)
+            }
         } else {
             key("code")
             string(failure.code)
@@ -38,15 +45,29 @@ extension PackStreamWriter {
         endMessage()
     }
 
+    private mutating func writeDiagnosticRecord(_ classification: String) {
+        map(count: 1)
+        string("_classification" as StaticString)
+        string(classification)
+    }
+
+    /// Each cause is something that the client has asked for.
+    private mutating func write(_ cause: BoltFailure.Cause, of failure: BoltFailure) {
+        map(count: 4)
+        string("gql_status" as StaticString)
+        string(cause.status)
+        string("message" as StaticString)
+        string(failure.message)
+        string("description" as StaticString)
+        string("error: \(cause.condition)")
+        string("diagnostic_record" as StaticString)
+        writeDiagnosticRecord("CLIENT_ERROR")
+    }
+
     /// What is known when the last row was taken.
     package mutating func write(_ summary: ResultSummary, _ version: BoltVersion) {
         key("type")
-        switch summary.kind {
-        case .reads: string("r" as StaticString)
-        case .writes: string("w" as StaticString)
-        case .readsAndWrites: string("rw" as StaticString)
-        case .changesSchema: string("s" as StaticString)
-        }
+        string(summary.queryType)
         if summary.statistics.containsUpdates {
             key("stats")
             write(summary.statistics)
@@ -60,7 +81,7 @@ extension PackStreamWriter {
         }
         if let plan = summary.statistics.plan {
             if summary.isProfiled { key("profile") } else { key("plan") }
-            write(plan)
+            write(PlanTree(plan))
         }
         if version.hasStatuses {
             key("statuses")
@@ -74,12 +95,13 @@ extension PackStreamWriter {
 
     /// In GQL's order of precedence: no data, warnings, success, information.
     private mutating func writeStatuses(_ summary: ResultSummary) {
-        let isSuccess = summary.columns.isEmpty || summary.hadRecords
+        let isSuccess = summary.omitsResult || summary.hadRecords
         list(count: 1 + summary.notifications.count)
         if !isSuccess { writeOutcome(summary) }
         for warning in summary.notifications where warning.isWarning { write(warning, isStatus: true) }
+        for note in summary.notifications where note.isOfSuccess { write(note, isStatus: true) }
         if isSuccess { writeOutcome(summary) }
-        for note in summary.notifications where !note.isWarning { write(note, isStatus: true) }
+        for note in summary.notifications where !note.isWarning && !note.isOfSuccess { write(note, isStatus: true) }
     }
 
     private mutating func writeOutcome(_ summary: ResultSummary) {
@@ -92,7 +114,7 @@ extension PackStreamWriter {
     }
 
     private static func status(_ summary: ResultSummary) -> (StaticString, StaticString) {
-        if summary.columns.isEmpty { return ("00001", "note: successful completion - omitted result") }
+        if summary.omitsResult { return ("00001", "note: successful completion - omitted result") }
         return summary.hadRecords ? ("00000", "note: successful completion") : ("02000", "note: no data")
     }
 
@@ -114,46 +136,40 @@ extension PackStreamWriter {
         value(true)
     }
 
-    /// As a tree: the operator that gives the rows has those before it inside.
-    private mutating func write(_ plan: PlanDescription) { write(plan.operators[...], columns: plan.columns) }
-
-    private mutating func write(_ operators: ArraySlice<PlanDescription.Operator>, columns: [String]) {
-        // A plan begins with a row that nobody gives.
-        let last = operators.last
-        let counts = last.flatMap { step in
-            step.rowCount.map { (rows: $0, hits: step.hitCount ?? 0, time: step.nanoseconds ?? 0) }
-        }
-        map(count: counts == nil ? 4 : 7)
+    private mutating func write(_ plan: PlanTree) {
+        let counts: [(key: String, value: Value)] =
+            plan.counts.map {
+                [
+                    ("rows", .integer($0.rows)), ("dbHits", .integer($0.hits)), ("time", .integer($0.nanoseconds)),
+                    // The system caches the pages, and tells no statement how often.
+                    ("pageCacheHits", .integer(0)), ("pageCacheMisses", .integer(0)),
+                ]
+            } ?? []
+        map(count: 4 + counts.count)
         string("operatorType" as StaticString)
-        string(last?.name ?? "Argument")
+        string(plan.operatorType)
         string("identifiers" as StaticString)
-        list(count: columns.count)
-        for column in columns { string(column) }
+        list(count: plan.identifiers.count)
+        for identifier in plan.identifiers { string(identifier) }
         string("args" as StaticString)
-        map(count: counts == nil ? 2 : 5)
-        string("EstimatedRows" as StaticString)
-        value(last?.estimatedRowCount ?? 1)
-        string("Details" as StaticString)
-        string(last?.details ?? "")
-        if let counts {
-            string("Rows" as StaticString)
-            value(Int64(counts.rows))
-            string("DbHits" as StaticString)
-            value(Int64(counts.hits))
-            string("Time" as StaticString)
-            value(Int64(clamping: counts.time))
-            string("rows" as StaticString)
-            value(Int64(counts.rows))
-            string("dbHits" as StaticString)
-            value(Int64(counts.hits))
-            string("time" as StaticString)
-            value(Int64(clamping: counts.time))
-        }
+        let arguments = plan.arguments
+        map(count: arguments.count)
+        write(scalarEntries: arguments)
+        write(scalarEntries: counts)
         string("children" as StaticString)
-        let before = operators.dropLast()
-        let inside = last?.inside.filter { !$0.isEmpty } ?? []
-        list(count: inside.count + (before.isEmpty ? 0 : 1))
-        if !before.isEmpty { write(before, columns: []) }
-        for plan in inside { write(plan[...], columns: []) }
+        let children = plan.children
+        list(count: children.count)
+        for child in children { write(child) }
+    }
+
+    private mutating func write(scalarEntries entries: [(key: String, value: Value)]) {
+        for (name, scalar) in entries {
+            string(name)
+            switch scalar {
+            case .integer(let number): value(number)
+            case .float(let number): value(number)
+            default: string(scalar.scalarText)
+            }
+        }
     }
 }

@@ -20,6 +20,8 @@ package struct BoltVersion: Sendable, Hashable, Comparable, CustomStringConverti
     var hasLogon: Bool { self >= BoltVersion(5, 1) }
     /// Summaries say how a query went by the status codes of GQL.
     var hasStatuses: Bool { self >= BoltVersion(5, 6) }
+    /// The answer to LOGON says where clients reach this server.
+    var hasAdvertisedAddress: Bool { self >= BoltVersion(5, 8) }
     /// Failures have a status code of GQL, too.
     var hasFailureStatus: Bool { self >= BoltVersion(5, 7) }
     /// Who names no database is told which one it is.

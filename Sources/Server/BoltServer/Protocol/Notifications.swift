@@ -1,28 +1,10 @@
 internal import BoltProtocol
 internal import QueryEngine
 
-/// Which notifications a client wants. It says so for its connection, and may say otherwise for a transaction.
-package struct NotificationFilter: Sendable {
-    /// `OFF`, `WARNING` or `INFORMATION`.
-    var minimumSeverity: String?
-    var disabledCategories: [String]?
-
-    /// Takes from another filter what this one leaves open.
-    func completed(by other: NotificationFilter) -> NotificationFilter {
-        NotificationFilter(
-            minimumSeverity: minimumSeverity ?? other.minimumSeverity,
-            disabledCategories: disabledCategories ?? other.disabledCategories)
-    }
-
-    func admits(_ notification: QueryNotification) -> Bool {
-        let wording = QueryNotification.Wording(notification.subject)
-        if minimumSeverity == "OFF" || minimumSeverity == "WARNING" && wording.severity != "WARNING" { return false }
-        return !(disabledCategories ?? []).contains(wording.category)
-    }
-}
-
 extension QueryNotification {
     var isWarning: Bool { Wording(subject).severity == "WARNING" }
+    /// Whether its status is a kind of successful completion.
+    var isOfSuccess: Bool { Wording(subject).status.hasPrefix("00") }
 }
 
 extension PackStreamWriter {

@@ -1,5 +1,6 @@
 internal import FileSystem
 internal import GraphModel
+internal import QueryEngine
 internal import Security
 
 /// What a client has settled with the member that it is connected to. The holder of its database goes on from there.

@@ -52,6 +52,7 @@ package struct RecordEncoder: ResultConsumer, Sendable {
     /// Stands for a statement that writes, and does not run.
     mutating func skip(_ notification: QueryNotification, seeing snapshot: TransactionID) {
         summary.kind = .writes
+        summary.queryType = "w"
         summary.snapshot = snapshot
         summary.notifications = [notification]
     }

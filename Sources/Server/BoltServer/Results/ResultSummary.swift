@@ -4,6 +4,8 @@ package import QueryEngine
 /// What a client is told of a query beside its rows.
 package struct ResultSummary: Sendable {
     package var kind = PreparedQuery.Kind.reads
+    /// See `PreparedQuery.queryType`.
+    package var queryType: String = "r"
     package var columns: [String] = []
     package var isExplained = false
     package var isProfiled = false
@@ -17,10 +19,13 @@ package struct ResultSummary: Sendable {
     /// The transaction that it made.
     package var transactionID: TransactionID?
 
+    var omitsResult: Bool { columns.isEmpty || isExplained }
+
     package init() {}
 
     package init(_ query: PreparedQuery) {
         kind = query.kind
+        queryType = query.queryType
         notifications = query.notifications
         columns = query.returnedColumns
         isExplained = query.isExplain
