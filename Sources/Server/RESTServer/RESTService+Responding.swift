@@ -181,10 +181,8 @@ extension RESTService {
                 return .success(answer)
             }
             let negotiated = ContentNegotiation.accepted(head.headerFields)
-            func isTyped(_ name: HTTPField.Name) -> Bool {
-                resource.hasTypedJSON && QueryFormat(head.headerFields[name]).isTyped
-            }
-            if !negotiated.isJSON && !resource.isStatus && !resource.givesAnyType && !isTyped(.accept) {
+            let hasTypedBody = resource.hasTypedJSON && QueryFormat(head.headerFields[.contentType]).isTyped
+            if !negotiated.isJSON && !resource.isStatus && !resource.givesAnyType && !resource.givesOwnType(for: head) {
                 throw GraphError(
                     .notAcceptable,
                     "Accept is \"\(head.headerFields[.accept] ?? "")\", but only application/json is offered")
@@ -193,7 +191,7 @@ extension RESTService {
             let unpacked = try await Compression.unpacked(
                 incoming.body, head.headerFields, maximum: bodyByteCountMaximum(found))
             let body = unpacked.bytes
-            if !body.isEmpty && !resource.takesAnyBody && !isTyped(.contentType) {
+            if !body.isEmpty && !resource.takesAnyBody && !hasTypedBody {
                 try ContentNegotiation.requireJSON(head.headerFields)
             }
             var request = try Database.RequestOptions(head, body)

@@ -117,9 +117,10 @@ import Testing
             // Later versions' name of the endpoint, and what their rows have beside.
             for name in ["neo4j", "graph.db", "data"] {
                 let later = try await post(client, "/db/\(name)/tx/commit", body("MATCH (n:P) RETURN n, [n, 1]"))
+                let elementID = name == "data" ? "" : #""elementId":"1","#
                 #expect(
                     later.text
-                        == #"{"results":[{"columns":["n","[n, 1]"],"data":[{"row":[{"name":"x"},[{"name":"x"},1]],"meta":[{"id":1,"type":"node","deleted":false},{"id":1,"type":"node","deleted":false},null]}]}],"errors":[]}"#
+                        == #"{"results":[{"columns":["n","[n, 1]"],"data":[{"row":[{"name":"x"},[{"name":"x"},1]],"meta":[{"id":1,\#(elementID)"type":"node","deleted":false},{"id":1,\#(elementID)"type":"node","deleted":false},null]}]}],"errors":[]}"#
                 )
             }
             #expect(try await post(client, "/db/other/tx/commit", body("RETURN 1")).status == 404)

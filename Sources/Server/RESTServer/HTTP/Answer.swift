@@ -50,6 +50,13 @@ enum ContentType: String, Sendable {
     case streamedJSON = "application/json; stream=true"
     case typedJSON = "application/vnd.neo4j.query"
     case typedJSONWithVectors = "application/vnd.neo4j.query.v1.1"
+    case queryLines = "application/jsonl"
+    case typedQueryLines = "application/vnd.neo4j.query+jsonl"
+    case typedQueryLinesWithVectors = "application/vnd.neo4j.query.v1.1+jsonl"
+    case jolt = "application/vnd.neo4j.jolt"
+    case joltSequence = "application/vnd.neo4j.jolt+json-seq"
+    case jolt2 = "application/vnd.neo4j.jolt-v2"
+    case jolt2Sequence = "application/vnd.neo4j.jolt-v2+json-seq"
     /// One JSON value in each line.
     case jsonLines = "application/x-ndjson"
     case text = "text/plain; charset=utf-8"

@@ -18,6 +18,12 @@ package struct BaseURI: Sendable {
         self.data = data
     }
 
+    /// The same with the entities of another database. Those have no routes, but their URIs must not lead to the default one.
+    init(_ base: BaseURI, database: String) {
+        text = base.text
+        data = Array("\(text)/db/\(database)".utf8)
+    }
+
     /// Throws `.invalidRequest` for a host that cannot be one: it would end up inside the answer.
     init(of head: HTTPRequest, scheme: String, localAuthority: @autoclosure () -> String) throws(GraphError) {
         var scheme = scheme

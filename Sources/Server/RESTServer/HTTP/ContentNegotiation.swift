@@ -8,16 +8,27 @@ enum ContentNegotiation {
         var isStreamed = fields[.stream].map { $0.lowercased() == "true" } ?? false
         guard let accept = fields[.accept] else { return (true, isStreamed) }
         if codeUnitsEqual(accept, "application/json") || codeUnitsEqual(accept, "*/*") { return (true, isStreamed) }
-        var isJSON = false
-        for range in accept.lowercased().split(separator: ",") {
-            let parts = range.split(separator: ";").map { $0.filter { $0 != " " && $0 != "\"" } }
-            guard let type = parts.first, ["application/json", "application/*", "*/*"].contains(type) else { continue }
-            let quality = parts.dropFirst().first { $0.hasPrefix("q=") }.flatMap { Double($0.dropFirst(2)) } ?? 1
-            if quality <= 0 { continue }
-            isJSON = true
-            if parts.dropFirst().contains("stream=true") { isStreamed = true }
+        let json = ranges(accept).filter(\.isJSON)
+        if json.contains(where: { $0.parameters.contains("stream=true") }) { isStreamed = true }
+        return (!json.isEmpty, isStreamed)
+    }
+
+    /// One entry of `Accept`, in small letters.
+    struct MediaRange {
+        let type: String
+        let parameters: [String]
+
+        var isJSON: Bool { ["application/json", "application/*", "*/*"].contains(type) }
+        var quality: Double { parameters.first { $0.hasPrefix("q=") }.flatMap { Double($0.dropFirst(2)) } ?? 1 }
+    }
+
+    /// What a client takes, the best first.
+    static func ranges(_ accept: String?) -> [MediaRange] {
+        let ranges = (accept ?? "").lowercased().split(separator: ",").map { range in
+            let parts = range.split(separator: ";").map { String($0.filter { $0 != " " && $0 != "\"" }) }
+            return MediaRange(type: parts.first ?? "", parameters: Array(parts.dropFirst()))
         }
-        return (isJSON, isStreamed)
+        return ranges.filter { $0.quality > 0 }.sorted { $0.quality > $1.quality }
     }
 
     private static let namesOfJSON = ["application/json", "text/json"]

@@ -97,7 +97,7 @@ extension GraphError {
         json.string(request)
         json.endList()
         // Here clients of the transactional endpoint look for it. These errors come before a route has the request.
-        if code.isOfSecurity || code == .memoryBudget {
+        if code.isOfSecurity || code == .memoryBudget || !isLegacy && request.contains(" /db/") {
             json.key("errors")
             json.beginList()
             json.beginObject()

@@ -34,6 +34,13 @@ struct Resource: Sendable {
         pattern.utf8.starts(with: "/db/{name}/tx".utf8) || pattern.utf8.starts(with: "/db/{name}/query/".utf8)
     }
 
+    /// Whether the client takes one of the formats that it has beside JSON.
+    func givesOwnType(for head: HTTPRequest) -> Bool {
+        let accept = head.headerFields[.accept]
+        if hasTypedJSON { return QueryFormat(accept).isTyped || QueryFormat.asksForLines(accept) }
+        return runsStatements && JoltFormat(accept) != nil
+    }
+
     /// Whether a request is work of its own, and not a question about the server or a step of an open transaction.
     var beginsWork: Bool { !isStatus && !pattern.contains("/tx/{id}") && !pattern.contains("/transaction/{id}") }
 

@@ -11,18 +11,28 @@ enum QueryFormat: Sendable {
 
     /// From an `Accept` or `Content-Type` header.
     init(_ header: String?) {
-        let types = (header ?? "").lowercased().split { ",; ".contains($0) }
+        let types = (header ?? "").lowercased().replacing(Self.linesSuffix, with: "").split { ",; ".contains($0) }
         func names(_ version: String) -> Bool { types.contains(ContentType.typedJSON.rawValue + version[...]) }
         self = names(".v1.1") ? .typedWithVectors : names("") || names(".v1.0") ? .typed : .plain
     }
 
+    private static let linesSuffix: String = "+jsonl"
+
+    /// Whether the client prefers a line for each row to one object.
+    static func asksForLines(_ accept: String?) -> Bool {
+        let best = ContentNegotiation.ranges(accept).first { range in
+            range.isJSON || range.type == ContentType.queryLines.rawValue || QueryFormat(range.type).isTyped
+        }
+        return best?.type.hasSuffix("jsonl") ?? false
+    }
+
     var isTyped: Bool { self != .plain }
 
-    var contentType: ContentType {
+    func contentType(hasLines: Bool) -> ContentType {
         switch self {
-        case .plain: .json
-        case .typed: .typedJSON
-        case .typedWithVectors: .typedJSONWithVectors
+        case .plain: hasLines ? .queryLines : .json
+        case .typed: hasLines ? .typedQueryLines : .typedJSON
+        case .typedWithVectors: hasLines ? .typedQueryLinesWithVectors : .typedJSONWithVectors
         }
     }
 

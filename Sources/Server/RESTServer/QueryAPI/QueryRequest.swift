@@ -12,6 +12,7 @@ struct QueryRequest {
     private(set) var isReadOnly = false
     /// Whether a transaction that this request begins may run `IN TRANSACTIONS`, as one of a single request may.
     private(set) var isImplicit = false
+    private(set) var notifications: NotificationFilter = NotificationFilter()
 
     /// - Parameter opened: nil unless the request goes on with a transaction; then the user whom that impersonates, if any.
     init(_ call: Call, to database: Database, _ access: RequestAccess, opened: String??) async throws(GraphError) {
@@ -36,6 +37,15 @@ struct QueryRequest {
                 options.timeout = Milliseconds(UInt64(min(seconds, 1 << 32)) * 1000)
             case ("txType", _) where ["IMPLICIT", "EXPLICIT"].contains(value.scalarText.uppercased()):
                 isImplicit = value.scalarText.uppercased() == "IMPLICIT"
+            case ("txMetadata", .map(let map)):
+                // Earlier releases have passed over it, so it may be plain in a typed body too.
+                let metadata = (try? QueryFormat(call.head.headerFields[.contentType]).read(map)) ?? map
+                options.origin = options.origin?.noting(metadata)
+            case ("notificationsFilter", .map(let map)):
+                notifications.minimumSeverity = map["minimumSeverityLevel"]?.scalarText.uppercased()
+                if case .list(let names)? = map["disabledCategories"] {
+                    notifications.disabledCategories = names.elements.map { $0.scalarText.uppercased() }
+                }
             case ("impersonatedUser", .string(let name)):
                 guard opened == nil || name.text == impersonated else {
                     throw GraphError(

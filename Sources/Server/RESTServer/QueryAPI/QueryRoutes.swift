@@ -55,7 +55,7 @@ struct QueryRoutes: Sendable {
             }
             return action == .rollBack ? Answer(.ok) : try await run(action, call, in: database, &held)
         } catch  where error.committedTransaction == nil {
-            return response(to: error)
+            return response(to: error, accept: call.head.headerFields[.accept])
         }
     }
 
@@ -64,6 +64,7 @@ struct QueryRoutes: Sendable {
     {
         let request = try await QueryRequest(call, to: named, access, opened: held.map { open.impersonated(in: $0.id) })
         let format = QueryFormat(call.head.headerFields[.accept])
+        let hasLines = QueryFormat.asksForLines(call.head.headerFields[.accept])
         if action == .autoCommit, request.statements.isEmpty {
             throw GraphError(.invalidRequest, "the body needs a \"statement\"")
         }
@@ -89,7 +90,10 @@ struct QueryRoutes: Sendable {
         let work = StatementBatch(
             request.statements, directed.options, database, control,
             isReadOnly: held.map { open.isReadOnly($0.id) } ?? request.isReadOnly
-        ) { QueryResult(format, includesCounters: $0.includesStatistics, byteCountMaximum: $1) }
+        ) { [filter = request.notifications] in
+            QueryResult(
+                format, hasLines: hasLines, includesCounters: $0.includesStatistics, filter, byteCountMaximum: $1)
+        }
         call.connection.client.onLeaving { control.cancel() }
         defer { call.connection.client.onLeaving(nil) }
 
@@ -97,7 +101,7 @@ struct QueryRoutes: Sendable {
         var runsAlone = held == nil
         if isImplicit, let held { runsAlone = try await work.canRunBeside(held.transaction) }
 
-        var answer = Answer(.accepted, format.contentType)
+        var answer = Answer(.accepted, format.contentType(hasLines: hasLines))
         var json = JSONWriter(.compact)
         json.beginObject()
         if let (id, transaction) = held, action != .commit {
@@ -124,24 +128,30 @@ struct QueryRoutes: Sendable {
             json.field("bookmarks", [directed.bookmark(after: committed ?? seen ?? directed.options.bookmark ?? .zero)])
         }
         json.endObject()
-        // One object with the members of both.
-        answer.body = .bytes(
-            work.results.first.map { Array($0.dropLast()) + ",".utf8 + json.bytes.dropFirst() } ?? json.bytes)
+        answer.body = .bytes(QueryResult.body(of: work.results.first, ending: json.bytes, hasLines: hasLines))
         return answer
     }
 
-    private func response(to error: GraphError) -> Answer {
+    private func response(to error: GraphError, accept: String?) -> Answer {
+        let hasLines = QueryFormat.asksForLines(accept)
         var json = JSONWriter(.compact)
-        json.beginObject()
-        json.key("errors")
+        if hasLines {
+            json.beginEvent("Error")
+        } else {
+            json.beginObject()
+            json.key("errors")
+        }
         json.plainValue(
             .list([.map(MapValue([("code", .string(error.code.name)), ("message", .string(error.message))]))]))
-        json.endObject()
+        if hasLines { json.endEvent() } else { json.endObject() }
         // 404 and 409 would describe the address.
         let isOfStatement = error.code.name.contains(".Statement.") || error.code.name.contains(".Schema.")
         var answer = Answer.error(error, request: "", isLegacy: false)
         if isOfStatement, error.code.httpStatus < 500 { answer.status = .badRequest }
         if hasNeo4jStatuses { answer.status = Self.neo4jStatus(of: error.code) }
+        // As in Neo4j, a request that could not be read gets plain JSON.
+        let format = error.code == .invalidRequest ? .plain : QueryFormat(accept)
+        answer.contentType = format.contentType(hasLines: hasLines)
         answer.body = .bytes(json.bytes)
         return answer
     }

@@ -35,9 +35,9 @@ extension RepresentationWriter {
     mutating func metadata(of value: Value) {
         guard json.makeRoom(for: 0) else { return }
         switch value {
-        case .node(let id): metadata("node", id.rawValue, isDeleted: !transaction.nodeExists(id))
+        case .node(let id): metadata(.node, id.rawValue, isDeleted: !transaction.nodeExists(id))
         case .relationship(let id):
-            metadata("relationship", id.rawValue, isDeleted: transaction.relationship(id) == nil)
+            metadata(.relationship, id.rawValue, isDeleted: transaction.relationship(id) == nil)
         case .path(let path):
             json.beginList()
             for (index, node) in path.nodes.enumerated() {
@@ -47,14 +47,19 @@ extension RepresentationWriter {
             json.endList()
         case .list(let list): for element in list.elements { metadata(of: element) }
         case .map(let map): for (_, value) in map.entries { metadata(of: value) }
+        case .temporal where isOfNeo4j5, .point where isOfNeo4j5:
+            json.beginObject()
+            json.field("type", value.kindName.lowercased())
+            json.endObject()
         default: json.null()
         }
     }
 
-    private mutating func metadata(_ type: String, _ id: UInt64, isDeleted: Bool) {
+    private mutating func metadata(_ kind: ElementID.Kind, _ id: UInt64, isDeleted: Bool) {
         json.beginObject()
         json.field("id", id)
-        json.field("type", type)
+        elementID(id, kind)
+        json.field("type", kind == .node ? "node" : "relationship")
         json.field("deleted", isDeleted)
         json.endObject()
     }
@@ -69,6 +74,7 @@ extension RepresentationWriter {
         for id in found.nodes where json.makeRoom(for: 0) {
             json.beginObject()
             json.field("id", String(id.rawValue))
+            elementID(id.rawValue, .node)
             json.field("labels", transaction.labels(of: id).map { transaction.name(.label, $0) })
             json.key("properties")
             properties(of: .node(id))
@@ -84,6 +90,9 @@ extension RepresentationWriter {
             json.field("type", transaction.name(.relationshipType, record.type))
             json.field("startNode", String(record.start.rawValue))
             json.field("endNode", String(record.end.rawValue))
+            elementID(id.rawValue, .relationship)
+            elementID(record.start.rawValue, .node, as: "startNodeElementId")
+            elementID(record.end.rawValue, .node, as: "endNodeElementId")
             json.key("properties")
             properties(of: .relationship(id))
             json.endObject()

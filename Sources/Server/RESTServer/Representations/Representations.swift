@@ -13,6 +13,8 @@ package struct RepresentationWriter {
     package var json: JSONWriter
     let base: BaseURI
     let transaction: Transaction
+    /// Whether it adds the fields that Neo4j 5 has, such as element ids.
+    var isOfNeo4j5: Bool = false
 
     package init(_ layout: JSONWriter.Layout, base: BaseURI, transaction: Transaction) {
         json = JSONWriter(layout, capacity: 1536)
@@ -111,16 +113,21 @@ package struct RepresentationWriter {
     /// Later versions of this API show a node's labels here. The manual's knows none: without a label nothing is added.
     private mutating func metadata(_ id: NodeID) {
         let labels = transaction.labels(of: id)
-        if labels.isEmpty { return }
+        if labels.isEmpty, !isOfNeo4j5 { return }
         json.key("metadata")
         json.beginObject()
         json.key("id")
         value(.integer(Int64(bitPattern: id.rawValue)))
+        elementID(id.rawValue, .node)
         json.key("labels")
         json.beginList()
         for label in labels { json.string(transaction.name(.label, label)) }
         json.endList()
         json.endObject()
+    }
+
+    mutating func elementID(_ id: UInt64, _ kind: ElementID.Kind, as key: String = "elementId") {
+        if isOfNeo4j5 { json.field(key, ElementID.text(id, kind)) }
     }
 
     // MARK: Relationships
@@ -162,6 +169,14 @@ package struct RepresentationWriter {
                 json.key("data")
                 properties(of: .relationship(record.id))
             }
+        }
+        if isOfNeo4j5 {
+            json.key("metadata")
+            json.beginObject()
+            json.field("id", Int64(bitPattern: record.id.rawValue))
+            elementID(record.id.rawValue, .relationship)
+            json.field("type", transaction.name(.relationshipType, record.type))
+            json.endObject()
         }
         if placement == .alone { write(mark) }
         json.endObject()
@@ -224,6 +239,12 @@ package struct RepresentationWriter {
         json.endList()
         json.key("end")
         node(&self, path.nodes[path.nodes.count - 1])
+        if isOfNeo4j5 {
+            let directions = zip(path.relationships, path.nodes).map { relationship, from in
+                transaction.relationshipOrDeleted(relationship)?.start == from ? "->" : "<-"
+            }
+            json.field("directions", directions)
+        }
         json.endObject()
     }
 

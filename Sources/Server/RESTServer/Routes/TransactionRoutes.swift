@@ -43,6 +43,8 @@ struct TransactionRoutes: Sendable {
         let showsMetadata: Bool
         /// Of the addresses that later versions have; nil elsewhere.
         let later: LaterHeaders?
+        /// Set if the client prefers it to JSON.
+        let jolt: JoltFormat?
     }
 
     private typealias Held = (id: UInt64, transaction: DetachedTransaction)
@@ -88,7 +90,8 @@ struct TransactionRoutes: Sendable {
             return try await body(
                 Request(
                     call: call, directed: directed, path: path, name: name, id: id,
-                    showsMetadata: style != .transaction, later: later))
+                    showsMetadata: style != .transaction, later: later,
+                    jolt: style == .named ? JoltFormat(call.head.headerFields[.accept]) : nil))
         }
     }
 
@@ -110,7 +113,7 @@ struct TransactionRoutes: Sendable {
         let (id, transaction) = try use(request)
         open.remove(id)
         try transaction.rollBack()
-        return reply(request, [], Outcome(), nil)
+        return reply(request, nil, Outcome(), nil)
     }
 
     private func use(_ request: Request) throws(GraphError) -> Held {
@@ -200,54 +203,47 @@ struct TransactionRoutes: Sendable {
                 held = nil
                 outcome = Outcome(status: action.held == nil ? .created : .ok, open: (id, open.giveBack(id)))
             }
-            return reply(request, batch.results, outcome, nil)
+            return reply(request, batch, outcome, nil)
         } catch {
             if case .autoCommit = action, error.committedTransaction != nil { throw error }
-            return reply(request, work?.results ?? [], Outcome(), error)
+            return reply(request, work, Outcome(), error)
         }
     }
 
     private func makeBatch(
         _ statements: [StatementInput], _ request: Request, _ directed: DirectedRequest, isReadOnly: Bool
     ) -> StatementBatch {
-        StatementBatch(
-            statements, directed.options, directed.database, directed.database.makeControl(directed.options),
+        let database = directed.database
+        let base = database.id == .default ? request.call.base : BaseURI(request.call.base, database: database.name)
+        return StatementBatch(
+            statements, directed.options, database, database.makeControl(directed.options),
             isReadOnly: isReadOnly || request.later?.isReadOnly ?? false
-        ) { StatementResult($0, request.call, showsMetadata: request.showsMetadata, byteCountMaximum: $1) }
+        ) { input, byteCountMaximum in
+            if let jolt = request.jolt {
+                return JoltResult(
+                    jolt, includesStatistics: input.includesStatistics, byteCountMaximum: byteCountMaximum)
+            }
+            return StatementResult(
+                input, base: base, layout: request.call.layout, showsMetadata: request.showsMetadata,
+                isOfNeo4j5: request.later != nil, byteCountMaximum: byteCountMaximum)
+        }
     }
 
-    private func reply(
-        _ request: Request, _ results: [[UInt8]], _ outcome: Outcome, _ error: GraphError?
-    ) -> Answer {
-        let location = outcome.open.map { "\(request.call.base.text)\(request.path)/\($0.id)" }
-        var answer = request.call.json(outcome.status) { json in
-            json.beginObject()
-            if let location {
-                json.field("commit", location + "/commit")
+    private func reply(_ request: Request, _ work: StatementBatch?, _ outcome: Outcome, _ error: GraphError?) -> Answer
+    {
+        let ending = TransactionReply(
+            location: outcome.open.map { "\(request.call.base.text)\(request.path)/\($0.id)" },
+            expiry: outcome.open.map { Self.expiry($0.timeLeft, isLater: request.later != nil) },
+            notifications: request.later == nil ? [] : work?.notifications ?? [], error: error,
+            bookmark: outcome.bookmark)
+        let results = work?.results ?? []
+        var answer =
+            if let jolt = request.jolt {
+                Answer(outcome.status, jolt.contentType, .bytes(ending.lines(after: results, jolt)))
+            } else {
+                request.call.json(outcome.status) { ending.write(around: results, to: &$0) }
             }
-            json.key("results")
-            json.beginList()
-            for result in results { json.embed(result) }
-            json.endList()
-            if let timeLeft = outcome.open?.timeLeft {
-                json.key("transaction")
-                json.beginObject()
-                json.field("expires", Self.expiry(timeLeft, isLater: request.later != nil))
-                json.endObject()
-            }
-            json.key("errors")
-            json.beginList()
-            if let error {
-                json.beginObject()
-                json.field("code", error.code.name)
-                json.field("message", error.message)
-                json.endObject()
-            }
-            json.endList()
-            if let bookmark = outcome.bookmark { json.field("lastBookmarks", [bookmark]) }
-            json.endObject()
-        }
-        if outcome.status == .created { answer.location = location }
+        if outcome.status == .created { answer.location = ending.location }
         answer.transactionID = outcome.transactionID
         if let error { answer.headers.append(HTTPField(name: .errorCode, value: error.code.name)) }
         return answer

@@ -7,6 +7,15 @@ internal import GraphModel
 /// Keeps the result of one statement as JSON.
 protocol EncodedResult: ResultConsumer, Sendable {
     var json: JSONWriter { get }
+    /// Those that stand beside all results of the request.
+    var notifications: [QueryNotification] { get }
+}
+
+extension PreparedQuery {
+    /// The remarks that still hold after a run, and those that it has added.
+    func notifications(after statistics: QueryStatistics, in transaction: Transaction) -> [QueryNotification] {
+        notifications.filter { $0.subject.holds(in: transaction) } + statistics.notifications
+    }
 }
 
 extension JSONWriter {
@@ -20,10 +29,8 @@ extension JSONWriter {
         }
     }
 
-    /// Writes the field `notifications`, if the query has any.
-    mutating func notifications(of query: PreparedQuery?, _ statistics: QueryStatistics, in transaction: Transaction) {
-        guard let query else { return }
-        let all = query.notifications.filter { $0.subject.holds(in: transaction) } + statistics.notifications
+    /// Writes the field `notifications`, if there are any.
+    mutating func notifications(_ all: [QueryNotification]) {
         if all.isEmpty { return }
         key("notifications")
         beginList()

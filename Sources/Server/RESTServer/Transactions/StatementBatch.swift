@@ -17,6 +17,8 @@ final class StatementBatch: Sendable {
     let isReadOnly: Bool
     /// Each keeps its memory reserved.
     private let finished = Mutex<[JSONWriter]>([])
+    private let remarks: Mutex<[QueryNotification]> = Mutex([])
+    private static let remarkCountMaximum: Int = 100
     /// Of the statements, as far as they were looked at; nil for what is no statement.
     private let plans = Mutex<[PreparedQuery?]>([])
     private let seen = Mutex<TransactionID?>(nil)
@@ -37,6 +39,9 @@ final class StatementBatch: Sendable {
 
     /// The results of the last run, of a failed one those before the failure.
     var results: [[UInt8]] { finished.withLock { $0.map(\.bytes) } }
+
+    /// The first notifications of these results.
+    var notifications: [QueryNotification] { remarks.withLock { $0 } }
 
     /// The last transaction that the last run saw.
     var snapshot: TransactionID? { seen.withLock { $0 } }
@@ -108,21 +113,21 @@ final class StatementBatch: Sendable {
             try run(in: transaction)
             return nil
         }
-        finished.withLock { $0 = [] }
+        forgetResults()
         return try database.attending(control) { () throws(GraphError) in
             let maximum = database.queryByteCountMaximum(of: control)
             var statement = Statement(statements[0].text, parameters: statements[0].parameters)
             statement.request = options
             let result = makeResult(statements[0], maximum > 0 ? maximum : .max)
             let run = try database.runAlone(query, statement, control, result, in: transaction)
-            finished.withLock { $0 = [run.consumer.json] }
+            keep(run.consumer)
             return run.transactionID
         }
     }
 
     /// Runs all statements. May run again in another transaction.
     private func run(in transaction: Transaction) throws(GraphError) {
-        finished.withLock { $0 = [] }
+        forgetResults()
         seen.withLock { $0 = transaction.snapshotTransactionID }
         transaction.locks?.cancellation = control
         try database.attending(control) { () throws(GraphError) in
@@ -135,12 +140,21 @@ final class StatementBatch: Sendable {
                 statement.control = control
                 if isReadOnly { statement.refusalToWrite = .writeInReadMode }
                 let result = makeResult(input, left)
-                let json = try database.run(
-                    statement, plan: number < plans.count ? plans[number] : nil, result, in: transaction
-                ).json
-                left -= json.byteCount
-                finished.withLock { $0.append(json) }
+                let plan = number < plans.count ? plans[number] : nil
+                let complete = try database.run(statement, plan: plan, result, in: transaction)
+                left -= complete.json.byteCount
+                keep(complete)
             }
         }
+    }
+
+    private func keep(_ result: any EncodedResult) {
+        finished.withLock { $0.append(result.json) }
+        remarks.withLock { $0 += result.notifications.prefix(Self.remarkCountMaximum - $0.count) }
+    }
+
+    private func forgetResults() {
+        finished.withLock { $0 = [] }
+        remarks.withLock { $0 = [] }
     }
 }

@@ -10,35 +10,47 @@ struct StatementResult: EncodedResult {
     private let base: BaseURI
     private let layout: JSONWriter.Layout
     private let showsMetadata: Bool
+    private let isOfNeo4j5: Bool
     private let byteCountMaximum: Int
     private(set) var json: JSONWriter
+    private(set) var notifications: [QueryNotification] = []
     private var query: PreparedQuery?
     private var rowCount = 0
 
     /// - Parameters:
     ///   - showsMetadata: whether rows say which entities their values are of, as later versions do.
+    ///   - isOfNeo4j5: whether it also has the fields of that version.
     ///   - byteCountMaximum: longest result.
-    init(_ input: StatementInput, _ call: Call, showsMetadata: Bool, byteCountMaximum: Int) {
+    init(
+        _ input: StatementInput, base: BaseURI, layout: JSONWriter.Layout, showsMetadata: Bool, isOfNeo4j5: Bool,
+        byteCountMaximum: Int
+    ) {
         self.input = input
-        base = call.base
-        layout = call.layout
+        self.base = base
+        self.layout = layout
+        self.isOfNeo4j5 = isOfNeo4j5
         self.showsMetadata = showsMetadata
         self.byteCountMaximum = byteCountMaximum
         json = JSONWriter(layout)
     }
 
-    mutating func prepare(for query: PreparedQuery) { if input.includesNotifications { self.query = query } }
+    mutating func prepare(for query: PreparedQuery) { self.query = query }
+
+    /// Neo4j's EXPLAIN has the columns of the statement, and no row with the plan's text.
+    private var omitsPlanRow: Bool { isOfNeo4j5 && query.map { $0.isExplain && $0.answersAsNeo4j } == true }
 
     mutating func begin(columns: [String], in transaction: Transaction) {
         json.meter = MemoryMeter(.results, in: transaction.memory)
         json.beginObject()
-        json.field("columns", columns)
+        json.field("columns", omitsPlanRow ? query?.returnedColumns ?? [] : columns)
         json.key("data")
         json.beginList()
     }
 
     mutating func rows(_ batch: ResultBatch, in transaction: Transaction) throws(GraphError) {
+        if omitsPlanRow { return }
         var writer = RepresentationWriter(continuing: json, base: base, transaction: transaction)
+        writer.isOfNeo4j5 = isOfNeo4j5
         // The writer has the only reference to the buffer while it grows.
         json = JSONWriter(layout)
         var values: [Value] = []
@@ -57,12 +69,17 @@ struct StatementResult: EncodedResult {
     mutating func end(_ statistics: QueryStatistics, in transaction: Transaction) {
         json.endList()
         if input.includesStatistics {
-            json.key("stats")
-            Self.statistics(statistics, &json)
+            json.statistics(statistics, changesSystem: isOfNeo4j5 ? query?.changesSystem : nil)
         }
         if rowCount > input.rowCountMaximum { json.field("omittedRows", rowCount - input.rowCountMaximum) }
-        json.notifications(of: query, statistics, in: transaction)
-        statistics.writePlan(to: &json, layout, base, transaction)
+        notifications = query?.notifications(after: statistics, in: transaction) ?? []
+        if input.includesNotifications { json.notifications(notifications) }
+        if isOfNeo4j5, let plan = statistics.plan {
+            json.key("plan")
+            json.plainValue(plan.valueWithRoot)
+        } else {
+            statistics.writePlan(to: &json, layout, base, transaction)
+        }
         json.endObject()
     }
 
@@ -92,11 +109,17 @@ struct StatementResult: EncodedResult {
         }
         writer.json.endObject()
     }
+}
 
-    private static func statistics(_ statistics: QueryStatistics, _ json: inout JSONWriter) {
-        json.beginObject()
-        json.field("contains_updates", statistics.containsUpdates)
-        for (key, count) in [
+extension JSONWriter {
+    /// Writes the field `stats`.
+    ///
+    /// - Parameter changesSystem: nil for the versions that have no field for it.
+    mutating func statistics(_ statistics: QueryStatistics, changesSystem: Bool?) {
+        key("stats")
+        beginObject()
+        field("contains_updates", statistics.containsUpdates)
+        for (name, count) in [
             ("nodes_created", statistics.nodesCreated), ("nodes_deleted", statistics.nodesDeleted),
             ("properties_set", statistics.propertiesSet), ("relationships_created", statistics.relationshipsCreated),
             // As it was spelled.
@@ -105,8 +128,12 @@ struct StatementResult: EncodedResult {
             ("indexes_removed", statistics.indexesRemoved), ("constraints_added", statistics.constraintsAdded),
             ("constraints_removed", statistics.constraintsRemoved),
         ] {
-            json.field(key, count)
+            field(name, count)
         }
-        json.endObject()
+        if let changesSystem {
+            field("contains_system_updates", changesSystem)
+            field("system_updates", changesSystem ? 1 : 0)
+        }
+        endObject()
     }
 }
