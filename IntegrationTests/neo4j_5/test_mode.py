@@ -1,6 +1,7 @@
 """martlet.compatibility=neo4j."""
 
 import neo4j
+import pytest
 from harness import Instance, temporary
 
 SETTINGS = {
@@ -46,3 +47,23 @@ def test_the_mode_chooses_the_side_of_neo4j_and_a_single_setting_overrides_it():
         "types": ["DoubleArray", "Long"],
         "settings": {key: theirs for key, (_, theirs) in SETTINGS.items()} | named,
     }
+
+
+def test_the_default_language_can_be_cypher_25():
+    with temporary(Instance, {"db.query.default_language": "CYPHER_25"}) as server:
+        client = server.connect()
+        text = "SHOW FUNCTIONS YIELD name WITH name WHERE name = 'pi' RETURN name"
+        assert client.rows(text) == [["pi"]]
+        with neo4j.GraphDatabase.driver("bolt://" + server.bolt_address) as driver:
+            with pytest.raises(neo4j.exceptions.CypherSyntaxError):
+                driver.execute_query("CYPHER 5 " + text)
+
+
+@pytest.mark.parametrize(("mode", "count"), [("martlet", 1), ("neo4j", 0)])
+def test_the_log_says_once_that_spring_needs_the_mode(mode, count):
+    with temporary(Instance, {"martlet.compatibility": mode}) as server:
+        for agent in ["plain/1", *["Java/21 neo4j-java/5.28 spring-data-neo4j/8.0"] * 2]:
+            with neo4j.GraphDatabase.driver("bolt://" + server.bolt_address, user_agent=agent) as driver:
+                driver.execute_query("RETURN 1")
+        server.end()
+        assert server.log().count("has connected: set martlet.compatibility=neo4j") == count

@@ -95,7 +95,7 @@ extension Configuration {
         // Also before a refusal: the import that it asks for creates the store.
         if keepsLogins { try Self.noteLogins(of: path(Settings.location)) }
         if let refusalToStart { throw GraphError(.configuration, refusalToStart) }
-        applyElementIDForm()
+        applyFormsOfValues()
     }
 
     /// In the image, gives a store that a tool is about to create the default for logins that a server's new store has.

@@ -21,6 +21,7 @@ extension Database.Options {
         bookmarkTimeout = configuration.value(Settings.bookmarkTimeout)
         commitsBatchesSeparately = configuration.value(Settings.separateBatches)
         operations.answersAsNeo4j = configuration.value(Settings.compatibility) == .neo4j
+        operations.defaultsToCypher25 = configuration.value(Settings.defaultLanguage) == .cypher25
         operations.listsLookupIndexes = configuration.value(Settings.lookupIndexes)
         operations.csvHasBackslashEscapes = configuration.value(Settings.csvBackslashEscapes)
         importDirectory = configuration.path(Settings.importDirectory)

@@ -5,11 +5,20 @@ extension Settings {
     enum ElementIDForm: String { case number, neo4j }
     enum HTTPStatuses: String { case specific, neo4j }
     enum Compatibility: String { case martlet, neo4j }
+    enum Language: String {
+        case cypher5 = "CYPHER_5"
+        case cypher25 = "CYPHER_25"
+    }
 
     static let compatibility: Setting<Compatibility> = Setting(
         "martlet.compatibility", default: "martlet", allowed: "martlet or neo4j; the same on all members of a cluster",
         "With neo4j, Martlet behaves as Neo4j 5 where its own default differs. A setting for one such difference still counts",
         parse: { Compatibility(rawValue: $0.lowercased()) })
+    static let defaultLanguage: Setting<Language> = Setting(
+        "db.query.default_language", default: "CYPHER_5",
+        allowed: "CYPHER_5 or CYPHER_25; the same on all members of a cluster",
+        "The language of a client's statement of openCypher that has no prefix such as CYPHER 25",
+        parse: { Language(rawValue: $0.uppercased()) })
     package static let databaseName = Setting<String>(
         "initial.dbms.default_database", default: "neo4j",
         allowed: "up to 63 letters, digits, dots, dashes and underscores, but not system or manage",
@@ -54,8 +63,9 @@ extension Configuration {
         }
     }
 
-    /// Puts the form of element ids into force, which holds for the whole process.
-    func applyElementIDForm() {
+    /// Puts into force what holds for the whole process.
+    func applyFormsOfValues() {
+        if value(Settings.compatibility) == .neo4j { ListValue.setVectorsApart() }
         if value(Settings.elementIDForm) == .neo4j { ElementID.useNeo4jForm() }
     }
 }

@@ -57,6 +57,10 @@ extension Server {
         }
         options.messageByteCountMaximum = Int(clamping: configuration.value(Settings.bodyLimit))
         options.security = security
+        if configuration.value(Settings.compatibility) != .neo4j {
+            let advice = CompatibilityAdvice(logger)
+            options.noticeAgent = { advice.notice(userAgent: $0) }
+        }
         options.allowedOrigins = WebOrigins(configuration.value(Settings.allowedOrigins) ?? [])
         options.routesAtServer = configuration.value(Settings.router) == .server
         options.routingLifetime = configuration.value(Settings.routingLifetime)
