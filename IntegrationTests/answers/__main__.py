@@ -4,6 +4,7 @@
     IntegrationTests/run answers 'apoc-*' http                  some of them
     IntegrationTests/run answers apoc-text --only lpad --show   with the statements and both answers
     IntegrationTests/run answers --shrink                       removes the entries that agree now
+    IntegrationTests/run answers --in-mode                      with martlet.compatibility=neo4j, by differences-in-mode.txt
 
 A scenario passes if it agrees. One that differs as it is listed counts neither as passed nor as failed.
 """
@@ -23,6 +24,9 @@ from harness.shared import missing, report_skipped
 from replay import replay
 
 WIDTH = 400
+# What martlet.compatibility=neo4j is held to. There it does not count how Martlet treats what Neo4j refuses.
+RECORDINGS_OF_MODE: list[str] = ["values-*", "clauses-*", "schema-*", "cypher25-*", "java*", "http", "bolt"]
+KINDS_OF_REFUSALS: set[str] = {"lenient", "code"}
 
 
 def parse_options():
@@ -32,6 +36,7 @@ def parse_options():
     parser.add_argument("--show", nargs="*", choices=KINDS, help="print the known differences too, or those of a kind")
     parser.add_argument("--shrink", action="store_true", help="remove the entries that agree; none is ever added")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a setting of the server")
+    parser.add_argument("--in-mode", action="store_true", help="with martlet.compatibility=neo4j, and its own list")
     options = parser.parse_args()
     names = recordings.names()
     for pattern in options.patterns:
@@ -41,9 +46,13 @@ def parse_options():
         parser.error("--shrink takes whole recordings and the usual settings: leave out --only and --set")
     if not all("=" in setting for setting in options.set):
         parser.error("--set takes KEY=VALUE")
-    patterns = options.patterns or ["*"]
+    patterns = options.patterns or (RECORDINGS_OF_MODE if options.in_mode else ["*"])
     options.names = [name for name in names if any(fnmatch.fnmatch(name, pattern) for pattern in patterns)]
     options.settings = dict(setting.split("=", 1) for setting in options.set)
+    if options.in_mode:
+        options.settings["martlet.compatibility"] = "neo4j"
+    options.list_path = known.PATH_IN_MODE if options.in_mode else known.PATH
+    options.ignored_kinds = KINDS_OF_REFUSALS if options.in_mode else set()
     options.shown_kinds = set(KINDS if options.show == [] else options.show or ())
     return options
 
@@ -69,7 +78,7 @@ def run_recording(name, listed_kinds, options):
     scenarios = [scenario for scenario in recording.scenarios if is_chosen(scenario["id"])]
     mended_entries = set()
     for scenario, differences in replay(recording, scenarios, options.settings).items():
-        found = {difference.kind for difference in differences}
+        found = {difference.kind for difference in differences} - options.ignored_kinds
         listed = listed_kinds.get(scenario, set())
         if options.shrink:
             mended = known.mended(found, listed)
@@ -86,8 +95,8 @@ def run_recording(name, listed_kinds, options):
             print_differences(differences)
     print(f"{name}: {counts['passed']} agree, {counts['known']} differ as listed", flush=True)
     if mended_entries:
-        known.remove(mended_entries)
-        print(f"{name}: {len(mended_entries)} removed from {known.PATH.name}")
+        known.remove(mended_entries, options.list_path)
+        print(f"{name}: {len(mended_entries)} removed from {options.list_path.name}")
     return counts
 
 
@@ -95,7 +104,7 @@ def main():
     options = parse_options()
     # The recordings are millions of objects without a cycle, which the collector would walk again and again.
     gc.disable()
-    listed_kinds = known.read()
+    listed_kinds = known.read(options.list_path)
     total = Counter()
     for stale in sorted(listed_kinds.keys() - set(recordings.names())):
         print(f"FAILED {stale}: it is listed, but there is no such recording")

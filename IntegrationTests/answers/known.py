@@ -11,6 +11,7 @@ from typing import NamedTuple
 from differences import KINDS
 
 PATH = Path(__file__).with_name("known-differences.txt")
+PATH_IN_MODE: Path = PATH.with_name("differences-in-mode.txt")
 LISTABLE = set(KINDS) - {"ended"}
 
 

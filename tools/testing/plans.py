@@ -34,6 +34,12 @@ def swift(name: str, *arguments: str, variables: dict[str, str] = SHORT) -> Grou
     return Group(name, ["stdbuf", "-oL", program, "--testing-library", "swift-testing", *arguments], variables)
 
 
+RECORDINGS_THAT_NEED_MODE: list[str] = [
+    *["clauses-writ*", "clauses-25", "cypher25-functions", "schema-*", "values-habits", "values-syntax"],
+    *["java-*", "javascript-habits", "http", "bolt"],
+]
+
+
 def suite(name: str, *arguments: str, **variables: str) -> Group:
     return Group(name, ["IntegrationTests/run", name, *arguments], variables)
 
@@ -79,6 +85,7 @@ def everything() -> list[Stage]:
         suite("applications"),
         suite("conformance", "manual-cypher", "manual-rest", "tck-bolt", "cypher5", "gds"),
         suite("answers"),
+        Group("answers-in-mode", ["IntegrationTests/run", "answers", "--in-mode", *RECORDINGS_THAT_NEED_MODE]),
         suite("from_neo4j"),
         suite("rest_clients", "neo4jrestclient", "bulbs"),
     ]
@@ -118,6 +125,7 @@ def soak() -> list[Stage]:
     sanitizer = {"MARTLET_TSAN": "1", "MARTLET_CORE_ONLY": "1", "TSAN_OPTIONS": "halt_on_error=1:exitcode=66"}
     groups = [
         suite("matrix", MARTLET_POINTS="all"),
+        suite("answers", "--in-mode"),
         suite("package"),
         suite("containers"),
         suite("kubernetes", "chart"),
