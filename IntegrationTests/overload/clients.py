@@ -119,12 +119,16 @@ class Bolt:
 class QueryAPI:
     path = "/db/neo4j/query/v2"
     is_compressed = False
+    accept = "application/json"
 
     def __init__(self, server):
         self.connection = http.client.HTTPConnection("127.0.0.1", server.http, timeout=PATIENCE_SECONDS)
 
     def body(self, text, parameters):
         return {"statement": text, "parameters": parameters}
+
+    def read(self, text):
+        return json.loads(text)
 
     def answer(self, document):
         errors = document.get("errors")
@@ -135,7 +139,7 @@ class QueryAPI:
 
     def run(self, text, parameters=None, milliseconds=None):
         body = to_json(self.body(text, parameters or {})).encode()
-        fields = {"Content-Type": "application/json", "Max-Execution-Time": milliseconds or 0}
+        fields = {"Content-Type": "application/json", "Accept": self.accept, "Max-Execution-Time": milliseconds or 0}
         if self.is_compressed:
             body, fields["Content-Encoding"] = gzip.compress(body, 1), "gzip"
         try:
@@ -146,7 +150,11 @@ class QueryAPI:
                 start = None
         except (OSError, http.client.HTTPException) as error:
             return Answer(f"no answer: {error!r}")
-        return Answer() if start is None and response.status < 300 else self.answer(json.loads(start))
+        if start is None and response.status < 300:
+            return Answer()
+        # What is refused before it reaches its route is plain JSON, whatever the client has asked for.
+        is_as_asked = response.getheader("Content-Type") == self.accept
+        return self.answer(self.read(start) if is_as_asked else json.loads(start))
 
     def close(self):
         self.connection.close()
@@ -166,7 +174,27 @@ class Transactional(QueryAPI):
         return [entry["row"] for entry in document["results"][0]["data"]]
 
 
-INTERFACES = [Bolt, Bolt, QueryAPI, CompressedQueryAPI, Transactional]
+class QueryLines(QueryAPI):
+    accept = "application/jsonl"
+
+    def read(self, text):
+        events = [json.loads(line) for line in text.splitlines()]
+        values = [event["_body"] for event in events if event["$event"] == "Record"]
+        errors = [error for event in events if event["$event"] == "Error" for error in event["_body"]]
+        return {"data": {"values": values}, "errors": errors}
+
+
+class Jolt(Transactional):
+    accept = "application/vnd.neo4j.jolt-v2"
+
+    def read(self, text):
+        events = [json.loads(line) for line in text.splitlines()]
+        data = [{"row": event["data"]} for event in events if "data" in event]
+        errors = [error for event in events if "error" in event for error in event["error"]["errors"]]
+        return {"results": [{"data": data}], "errors": errors}
+
+
+INTERFACES = [Bolt, Bolt, Bolt, QueryAPI, CompressedQueryAPI, QueryLines, Transactional, Jolt]
 
 
 def once(interface, server, *request):
