@@ -99,6 +99,7 @@ def neutral_address(text):
 
 def form_of_plan(operator):
     """Only the form of the root operator: which operators a plan has is the server's own matter."""
-    if set(operator) == {"root"}:
+    # Martlet has fields of its own beside the root.
+    if "root" in operator:
         return {"root": form_of_plan(operator["root"])}
     return {name: placeholder(value) for name, value in operator.items() if name in FIELDS_OF_OPERATORS}
