@@ -23,6 +23,8 @@ import Testing
         rows + "CREATE ({mixed: CASE WHEN r.n > 1 THEN r.n ELSE 0.5 END, quotient: 100 / r.id})",
         pairs + "CREATE (a)-[l:NEW {n: a.n + b.n, rare: r.rare}]->(b) RETURN l.n, COUNT { (a)-->() }",
         rows + "MATCH (a:Item {id: 1}) OPTIONAL MATCH (b:Item {id: r.id}) CREATE (a)-[:NEW]->(b)",
+        rows + "CREATE (:Item {n: r.n + COUNT { (:Item) }})",
+        pairs + "CREATE (a)-[:LINK {n: COUNT { (a)-->() }}]->(b)",
         "MATCH (x:Item) SET x.n = x.n + 1 RETURN x.n",
         "MATCH (x:Item) SET x.n = x.id, x.id = x.n, x.name = x.name + '!'",
         "MATCH (a)-[l:LINK]->() SET l.n = l.n + a.n",
@@ -47,8 +49,7 @@ import Testing
     /// A row may see what an earlier one has written.
     private static let byRows = [
         pairs + "SET a.n = b.n + 1",
-        rows + "CREATE (:Item {n: r.n + COUNT { (:Item) }})",
-        pairs + "CREATE (a)-[:LINK {n: COUNT { (a)-->() }}]->(b)",
+        pairs + "SET a.n = COUNT { (:Item {n: a.n}) }",
         rows + "MERGE (x:Item {id: r.id}) ON MATCH SET x.id = r.other",
         rows + "MERGE (x:Item {id: r.id}) ON CREATE SET x.n = COUNT { (:Item) }",
         pairs + "MERGE (a)-[l:NEW]-(b) RETURN id(l)",

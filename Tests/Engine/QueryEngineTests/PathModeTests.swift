@@ -99,7 +99,7 @@ struct PathModeTests {
         arguments: [
             ("MATCH REPEATABLE ELEMENTS ()-->+() RETURN 1", "upper bound"),
             ("MATCH REPEATABLE ELEMENTS ACYCLIC ()-->() RETURN 1", "contradicts ACYCLIC"),
-            ("MATCH REPEATABLE ELEMENTS ANY ()-->{1,2}() RETURN 1", "no selector"),
+            ("MATCH REPEATABLE ELEMENTS shortestPath((a)-[*1..2]->(b)) RETURN 1", "no shortestPath"),
             ("CREATE ACYCLIC ()-[:R]->()", "is matched"),
         ])
     func contradictionsAreRefused(query: String, message: String) throws {
