@@ -31,7 +31,9 @@ struct TypeCheckTests {
             #expect(graph.error(statement(hiding: hidden)) == nil, "\(statement(hiding: hidden))")
         }
         // The inferred type of the result must allow what its real type can do.
-        guard let use = Self.use(of: unknown) else { return }
+        // A result has a UUID as text, so the value does not tell that type.
+        let isUUID = expression.hasPrefix("uuid(")
+        guard let use = isUUID ? "uuid.mostSignificantBits(v)" : Self.use(of: unknown) else { return }
         let further = statement(hiding: 0) + " AS v NEXT RETURN " + use
         #expect(graph.error(further)?.message.contains("Type mismatch") != true, "\(further)")
     }

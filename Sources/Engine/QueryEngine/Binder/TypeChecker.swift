@@ -94,7 +94,7 @@ struct TypeChecker {
         for (index, argument) in arguments.enumerated() {
             var accepted = function.types(ofArgument: index)
             if argument.isVariable {
-                if accepted == .integer { accepted = .number }
+                if accepted.contains(.integer) { accepted.insert(.float) }
                 if name == "tail" { accepted = .any }
             } else if name == "range", context.dialect == .cypher9 {
                 try require(argument, TypeSet.any.subtracting(.float), "range() takes integers", code: .argumentError)
