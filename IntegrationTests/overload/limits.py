@@ -83,6 +83,7 @@ def metric(server, name):
 def assert_no_overflow(servers):
     """The overflow file is for inputs that nobody knows of. The log also tells of earlier starts."""
     for server in servers:
-        assert not re.findall(".*memory overflows to the disk.*", server.log())
+        notes = re.findall(".*memory overflows to the disk.*", server.log())
+        assert not notes, "\n".join(notes)
         if server.process.poll() is None:
             assert metric(server, "martlet_memory_overflows_total") == 0
