@@ -29,12 +29,12 @@ extension MemberCore {
     /// A member with a ``ReplicationOptions/foundingVersion`` offers it only while there is neither a cluster nor a store
     /// of its own, and later follows the version that the register has recorded. So only a founding on empty stores goes
     /// beyond the default: an upgrade or a wiped member never does. A store that allows CREATE DATABASE counts as empty,
-    /// because its `system` may need any version. And `system` begins with the version of the default database.
+    /// because its `system` may need any version. And every other database begins with the version of the default one.
     func agreedVersion(in register: ClusterRegister?) -> UInt16 {
         let configured = options.member.protocolVersion
         guard let newest = options.foundingVersion, let register else { return configured }
         guard register.storeID == .none else { return max(configured, min(register.clusterVersion, newest)) }
-        if options.database == .system { return max(configured, min(server.clusterVersion, newest)) }
+        if options.database != .default { return max(configured, min(server.clusterVersion, newest)) }
         return store == .open && !hasStoreThatAllowsDatabases ? configured : newest
     }
 
@@ -45,10 +45,9 @@ extension MemberCore {
     /// The version of a cluster that this member founds with the members of the register.
     func versionAtFounding(_ register: ClusterRegister) -> UInt16 {
         let ofDatabases = LogContent.databases.protocolVersion
-        if options.database == .system {
+        if options.database != .default {
             return possibleVersion(register, upTo: max(ofDatabases, server.clusterVersion))
         }
-        if options.database != .default { return possibleVersion(register, upTo: ofDatabases) }
         if let newest = options.foundingVersion, isBornWithDatabases(register) {
             return min(newest, register.commonVersion)
         }

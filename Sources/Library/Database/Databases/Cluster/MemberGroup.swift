@@ -388,7 +388,6 @@ extension ReplicationOptions {
         self.database = database
         self.mayBeginEmpty = mayBeginEmpty
         member.protocolVersion = max(member.protocolVersion, LogContent.databases.protocolVersion)
-        if database != .system { foundingVersion = nil }
         foundsWithDatabases = false
         storeThatAllowsDatabases = nil
         // The setting is about founding a cluster.
