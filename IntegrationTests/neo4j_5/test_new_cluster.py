@@ -5,6 +5,7 @@ import json
 from harness import PROGRAM, Instance, Members
 
 INDEX = "CREATE FULLTEXT INDEX words FOR (n:Text) ON EACH [n.text]"
+LARGEST_DATE_TIME = "CREATE ({until: datetime('+999999999-12-31T23:59:59.999999999-18:00')})"
 
 
 def versions(members):
@@ -30,3 +31,4 @@ def test_a_store_that_is_there_keeps_the_default(tmp_path):
     with members:
         assert versions(members) == {(2, 4)}
         assert "Set ha.protocol_version=5" in members.master().connect().cypher(INDEX)[1]
+        assert "Set ha.protocol_version=7" in members.slave().connect().cypher(LARGEST_DATE_TIME)[1]

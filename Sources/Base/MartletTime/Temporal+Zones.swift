@@ -7,7 +7,7 @@ extension Temporal {
     /// - Parameter seconds: since 1970 in UTC.
     package static func dateTime(seconds: Int64, nanoseconds: Int32, inZone name: String) -> Temporal? {
         guard let zone = try? Zone(name) else { return nil }
-        guard isWithinRange(seconds) else { return beyondRange }
+        guard instants.contains(seconds) else { return beyondRange }
         return zone.dateTime(seconds: seconds, nanoseconds: nanoseconds)
     }
 

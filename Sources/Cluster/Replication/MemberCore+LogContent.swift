@@ -12,7 +12,7 @@ extension LogContent {
         case .capturedChanges: 4
         case .schemaVariants, .segmentFormat3: 5
         case .analyzerVersions, .databases, .roles: 6
-        case .aliases: 7
+        case .aliases, .extremeInstants: 7
         }
     }
 }
@@ -86,6 +86,8 @@ extension MemberCore {
                 case .databases: (.unsupportedAdministration, "there cannot be a second database")
                 case .roles: (.unsupportedAdministration, "there cannot be custom roles or privileges")
                 case .aliases: (.unsupportedAdministration, "a database cannot have an alias, nor a privilege a date")
+                case .extremeInstants:
+                    (.invalidRequest, "a date-time whose year in UTC has ten digits cannot be stored")
                 case .analyzerVersions: (.invalidRequest, "a full-text index with this analyzer cannot be created")
                 default: (.invalidRequest, "a VECTOR value, or this kind of index or constraint, cannot be stored")
                 }

@@ -42,6 +42,9 @@ public enum Temporal: Sendable {
     private static let days =
         CalendarDate.days(-CalendarDate.yearMaximum, 1, 1)...CalendarDate.days(CalendarDate.yearMaximum, 12, 31)
     private static let seconds = days.lowerBound * 86400...days.upperBound * 86400 + 86399
+    /// The instants at which some clock shows one of those seconds.
+    package static let instants: ClosedRange<Int64> =
+        seconds.lowerBound - Int64(offsetSecondsMaximum)...seconds.upperBound + Int64(offsetSecondsMaximum)
 
     /// Whether every part is within its range.
     public var isValid: Bool {
@@ -57,10 +60,16 @@ public enum Temporal: Sendable {
         case .localDateTime(let seconds, let nanoseconds):
             return Self.seconds.contains(seconds) && isFraction(nanoseconds)
         case .dateTime(let seconds, let nanoseconds, let offset, let zone):
-            guard Self.seconds.contains(seconds), isFraction(nanoseconds), isOffset(offset) else { return false }
+            guard Self.instants.contains(seconds), isFraction(nanoseconds), isOffset(offset) else { return false }
             return Self.seconds.contains(seconds + Int64(offset)) && (zone.map(Self.isZoneName) ?? true)
         case .duration(_, _, _, let nanoseconds): return isFraction(nanoseconds) && averageSeconds != nil
         }
+    }
+
+    /// Whether only its offset keeps a date-time within the years, as for Java's `OffsetDateTime.MAX` and `MIN`.
+    /// Releases before 0.5.0 take a stored one for damage.
+    package var isExtremeInstant: Bool {
+        if case .dateTime(let seconds, _, _, _) = self { !Self.seconds.contains(seconds) } else { false }
     }
 
     /// Whether the name has 1 to 64 characters, all of them ASCII letters, digits or `/ _ + - .`.

@@ -20,6 +20,23 @@ package enum LogContent: Comparable, Sendable {
     case roles
     /// Entries of the catalog that have aliases. Also privileges whose rules have dates or times.
     case aliases
+    /// Date-times for which ``Temporal/isExtremeInstant`` holds.
+    case extremeInstants
+}
+
+extension Value {
+    /// What a program must know to read it in a property.
+    var neededContent: LogContent {
+        switch self {
+        case .temporal(let temporal): return temporal.content.isExtremeInstant ? .extremeInstants : .graph
+        case .list(let list):
+            if list.coordinateType != nil { return .schemaVariants }
+            // All elements of a stored list are of one kind.
+            guard case .temporal? = list.elements.first else { return .graph }
+            return list.elements.reduce(LogContent.graph) { max($0, $1.neededContent) }
+        default: return .graph
+        }
+    }
 }
 
 extension Command {
@@ -36,9 +53,9 @@ extension Command {
         case .createSchemaRule(let rule) where rule.variant.storedAnalyzerVersion != nil: .analyzerVersions
         case .createSchemaRule(let rule) where rule.variant != .plain: .schemaVariants
         case .createNode(_, _, let properties), .createRelationship(_, _, _, _, let properties):
-            properties.contains { $0.value.coordinateType != nil } ? .schemaVariants : .graph
+            properties.reduce(LogContent.graph) { max($0, $1.value.neededContent) }
         case .setNodeProperty(_, _, let value), .setRelationshipProperty(_, _, let value):
-            value?.coordinateType == nil ? .graph : .schemaVariants
+            value?.neededContent ?? .graph
         default: .graph
         }
     }

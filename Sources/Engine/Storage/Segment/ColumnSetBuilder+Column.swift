@@ -12,6 +12,8 @@ extension ColumnSetBuilder {
         var blob = Blob()
         /// For each time, where its zone is in the blob.
         var zones: [UInt64] = []
+        /// Whether it has a value that makes earlier releases unable to read the file.
+        private(set) var needsFormat4: Bool = false
         private var knownZones: [StoredZone: UInt64] = [:]
         /// The words in memory are for this slot and later ones.
         private var firstSlot = 0
@@ -67,6 +69,7 @@ extension ColumnSetBuilder {
             case .temporal(let temporal) where kind != .encoded: add(slot: slot, temporal.content)
             case .list(let list) where kind != .encoded: add(slot: slot, floats: list.elements)
             default:
+                if value.neededContent == .extremeInstants { needsFormat4 = true }
                 var writer = ByteWriter()
                 ValueCodec.encode(value, into: &writer)
                 add(slot: slot, bytes: writer.bytes)
@@ -129,6 +132,7 @@ extension ColumnSetBuilder {
             for (slot, word) in zip(slots, numbers) { whole.add(slot: Int(slot), word: word) }
             whole.zones += zones
             whole.blob = blob
+            whole.needsFormat4 = needsFormat4
             self = whole
         }
     }

@@ -21,6 +21,7 @@ struct EncodedColumns {
     private var count: UInt32 = 0
     private var last: (key: TokenID, kind: UInt8)?
     private var needsFormat3: Bool = false
+    private var needsFormat4: Bool = false
 
     /// Returns how much more memory it holds. Columns must come in the order of their keys and kinds.
     ///
@@ -30,6 +31,7 @@ struct EncodedColumns {
         invariant(last.map { $0 < (column.key, column.kind.rawValue) } ?? true, "key \(column.key) comes too late")
         last = (column.key, column.kind.rawValue)
         if column.kind.needsFormat3 { needsFormat3 = true }
+        if column.needsFormat4 { needsFormat4 = true }
         let isDense = column.numbers.count * 2 >= slotCount
         let repeated = column.kind == .string ? try RepeatedStrings(column.numbers, column.blob, file) : nil
         var sections = Self.integerSections(of: column, repeated, isDense: isDense, slotCount: slotCount)
@@ -72,6 +74,7 @@ struct EncodedColumns {
 
     func finish(into assembler: inout SegmentAssembler, _ file: SpillFile, allowsFormat3: Bool) throws(FileError) {
         if needsFormat3 { assembler.needsFormat3 = true }
+        if needsFormat4 { assembler.needsFormat4 = true }
         // The directory comes first. It is read when the segment is opened, and is then often part of the file's first
         // bytes, which are read anyway.
         var head = ByteWriter()

@@ -32,6 +32,8 @@ struct SegmentAssembler {
     let transactionID: TransactionID
     /// Set by whoever adds a section that format 2 lacks.
     var needsFormat3 = false
+    /// Set by whoever adds a value that format 3 lacks.
+    var needsFormat4: Bool = false
     /// See ``SegmentFile/analyzerFingerprint``.
     var analyzerFingerprint: UInt32 = 0
     private var isDelta = false
@@ -174,7 +176,8 @@ struct SegmentAssembler {
 
     /// With 0 for its checksum.
     private func header(sectionCount: Int, byteCount: Int) -> ByteWriter {
-        let version: UInt16 = sectionCount >= SegmentFile.sectionCountLimitOfFormat3 ? 4 : needsFormat3 ? 3 : 2
+        let isFormat4 = needsFormat4 || sectionCount >= SegmentFile.sectionCountLimitOfFormat3
+        let version: UInt16 = isFormat4 ? 4 : needsFormat3 ? 3 : 2
         var writer = ByteWriter(reservingByteCount: SegmentFile.headerByteCount)
         writer.write(raw: SegmentFile.magic)
         writer.write(version)

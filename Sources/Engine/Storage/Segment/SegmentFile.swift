@@ -44,7 +44,7 @@ final class SegmentFile: Sendable {
 
     static let magic: [UInt8] = Array("MSEG".utf8)
     /// A file has the lowest version that can hold it. Version 3 adds deltas, typed columns and block checksums.
-    /// Version 4 has more sections than earlier releases read.
+    /// Version 4 has more sections than earlier releases read, or an extreme instant.
     static let formatVersions: ClosedRange<UInt16> = 2...4
     /// Release 0.4.0 wrote files of version 3 with more, so it is no bound for reading.
     static let sectionCountLimitOfFormat3 = 1 << 20
