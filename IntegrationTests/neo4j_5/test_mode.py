@@ -51,10 +51,9 @@ def test_the_mode_chooses_the_side_of_neo4j_and_a_single_setting_overrides_it():
 
 def test_the_default_language_can_be_cypher_25():
     with temporary(Instance, {"db.query.default_language": "CYPHER_25"}) as server:
-        client = server.connect()
         text = "SHOW FUNCTIONS YIELD name WITH name WHERE name = 'pi' RETURN name"
-        assert client.rows(text) == [["pi"]]
         with neo4j.GraphDatabase.driver("bolt://" + server.bolt_address) as driver:
+            assert driver.execute_query(text).records[0]["name"] == "pi"
             with pytest.raises(neo4j.exceptions.CypherSyntaxError):
                 driver.execute_query("CYPHER 5 " + text)
 
