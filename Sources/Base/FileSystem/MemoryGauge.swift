@@ -19,9 +19,12 @@ package struct MemoryGauge: Sendable {
         package var totalByteCount: Int { byteCount + overflow.usedByteCount }
 
         /// What is left before the process is too close to the limit; negative beyond that.
-        package var roomByteCount: Int {
+        package var roomByteCount: Int { refusalThreshold - totalByteCount }
+
+        /// From here on work is refused.
+        var refusalThreshold: Int {
             let margin = min(limit / 7, 1 << 30)
-            return limit - margin - totalByteCount
+            return limit - margin
         }
 
         /// From here on the allocator uses the overflow file. Its margin is the smaller one, so work is refused first.

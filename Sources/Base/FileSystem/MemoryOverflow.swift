@@ -19,6 +19,8 @@ package enum MemoryOverflow {
 
     private static let exemptByteCountOfJob: Int = 1 << 20
     private static let file: AtomicLazyReference<ScratchMapping> = AtomicLazyReference()
+    /// How much the process may grow between the first refusal and the first use of the file.
+    private static let warningByteCount: Atomic<Int> = Atomic(0)
 
     /// False inside another program, whose allocator stays as it is, and under `ulimit -v`, which counts mapped files too.
     package static var isSupported: Bool { martlet_overflow_is_supported() && MemoryLimits.addressSpace == .max }
@@ -47,6 +49,13 @@ package enum MemoryOverflow {
         guard file.load() != nil else { return }
         let besideHeap = max(0, reading.byteCount - martlet_overflow_heap_bytes())
         martlet_overflow_set_heap_limit(max(0, reading.overflowThreshold - besideHeap))
+        warningByteCount.store(reading.overflowThreshold - reading.refusalThreshold, ordering: .relaxed)
+    }
+
+    /// Whether the process, with so many more bytes, is so large that work must be refused, or the file will soon be needed.
+    /// The allocator knows that at once, where a thread that watches the process may be late.
+    package static func isNear(adding byteCount: Int) -> Bool {
+        file.load() != nil && !martlet_overflow_has_room(byteCount + warningByteCount.load(ordering: .relaxed))
     }
 
     /// Call it on a thread that runs clients' work, before each job.

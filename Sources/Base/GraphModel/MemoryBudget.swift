@@ -23,6 +23,12 @@ package final class MemoryBudget: Sendable {
         let value = Atomic(0)
     }
 
+    private final class Probe: Sendable {
+        let isNearLimit: @Sendable (Int) -> Bool
+
+        init(_ isNearLimit: @escaping @Sendable (Int) -> Bool) { self.isNearLimit = isNearLimit }
+    }
+
     /// What the budgets of all databases of a server have in common.
     private final class Pool: Sendable {
         let maximum: Atomic<Int>
@@ -30,6 +36,7 @@ package final class MemoryBudget: Sendable {
         let byUse: [Use: Counter] = Dictionary(uniqueKeysWithValues: Use.allCases.map { ($0, Counter()) })
         let refusals: Atomic<Int> = Atomic(0)
         let exhausted: Atomic<Bool> = Atomic(false)
+        let probe: AtomicLazyReference<Probe> = AtomicLazyReference()
         let overdrawn: Atomic<Bool> = Atomic(false)
         let unmergedStores: Atomic<Int> = Atomic(0)
         let shares: MemoryShares = MemoryShares()
@@ -78,6 +85,21 @@ package final class MemoryBudget: Sendable {
     package var isExhausted: Bool {
         get { pool.exhausted.load(ordering: .relaxed) }
         set { pool.exhausted.store(newValue, ordering: .relaxed) }
+    }
+
+    /// Has each reservation that grows ask whether the process is close to its real limit. Otherwise a query can take tens of
+    /// megabytes more before the server's guard sets ``isExhausted``. Only the first call counts.
+    ///
+    /// - Parameter isNearLimit: gets the bytes that are about to be allocated, as far as they are known.
+    package func refuseGrowth(when isNearLimit: @escaping @Sendable (Int) -> Bool) {
+        _ = pool.probe.storeIfNil(Probe(isNearLimit))
+    }
+
+    fileprivate func isNearLimit(after growth: Int, of use: Use) -> Bool {
+        // A request reserves before it allocates, and a buffer that doubles takes a block of twice its growth.
+        // Other holders may count what they have already.
+        let comingByteCount = use == .requests ? 2 * growth : 0
+        return isExhausted || pool.probe.load()?.isNearLimit(comingByteCount) == true
     }
 
     /// The total up to which work of clients may grow: the limit without the unused part of the share that is kept.
@@ -204,6 +226,7 @@ package final class MemoryReservation: Sendable {
         let growth = change(to: count)
         guard growth > 0 else { return force(to: count) }
         guard budget.fitsShareLimit(growth, for: use) else { throw budget.refuseBeyondShareLimit(growth) }
+        if budget.isNearLimit(after: growth, of: use) { throw budget.refuseWhileExhausted() }
         guard budget.add(growth, to: use, upTo: budget.clientBound) || budget.overdraw(growth, for: use) else {
             throw budget.refuse(count - byteCount)
         }

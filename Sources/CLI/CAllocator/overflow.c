@@ -104,6 +104,15 @@ static bool take_room(size_t size, bool is_large) {
     return false;
 }
 
+bool martlet_overflow_has_room(size_t size) {
+    if (atomic_load(&room) >= (long)size) return true;
+    measure_room();
+    if (atomic_load(&room) >= (long)size) return true;
+    martlet_return_free_memory();
+    measure_room();
+    return atomic_load(&room) >= (long)size;
+}
+
 void martlet_overflow_set_heap_limit(size_t size) {
     size_t limit = size < SIZE_LIMIT ? size : SIZE_LIMIT;
     long change = (long)limit - (long)atomic_exchange(&heap_limit, limit);

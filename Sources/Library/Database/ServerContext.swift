@@ -34,6 +34,7 @@ package final class ServerContext: Sendable {
         budget: Int, followsLimit: Bool, spill: SpillDirectory?, note: @escaping @Sendable (String) -> Void
     ) {
         memory.limit = budget
+        memory.refuseGrowth { MemoryOverflow.isNear(adding: $0) }
         if let spill { _ = spillDirectory.storeIfNil(spill) }
         let watch = Monitor(MemoryWatch(memory, budgetFollowsLimit: followsLimit))
         let watcher = Monitor(MemoryGuard(memory))

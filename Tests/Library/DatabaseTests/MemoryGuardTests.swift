@@ -19,6 +19,25 @@ import Testing
         committer = try LocalCommitter(try Store.open("store", fileSystem: MemoryFileSystem(), options: options))
     }
 
+    @Test func nearTheLimitNothingGrowsAlthoughTheGuardHasNotLooked() throws {
+        let reservation = MemoryReservation(.queries, in: memory)
+        try reservation.resize(to: 2 << 20)
+        memory.refuseGrowth { _ in true }
+        let error = #expect(throws: GraphError.self) { try reservation.resize(to: 3 << 20) }
+        #expect(error?.code == .memoryBudget && !memory.isExhausted)
+        try reservation.resize(to: 1 << 20)
+        #expect(memory.byteCount(of: .queries) == 1 << 20)
+    }
+
+    @Test func theBufferOfARequestDoublesOnlyIfItsNewBlockFits() throws {
+        let roomByteCount = 12 << 20
+        memory.refuseGrowth { $0 > roomByteCount }
+        let buffer = MemoryReservation(.requests, in: memory)
+        try buffer.resize(to: 4 << 20)
+        try buffer.resize(to: 8 << 20)
+        #expect(throws: GraphError.self) { try buffer.resize(to: 16 << 20) }
+    }
+
     private func create(mebibytes: Int) throws {
         let transaction = committer.begin()
         let node = try transaction.createNode()

@@ -18,6 +18,9 @@ bool martlet_overflow_open(void *start, size_t size);
 /// Sets how large the heap may become before allocations go to the file.
 void martlet_overflow_set_heap_limit(size_t size);
 
+/// Whether the heap can grow by so much before allocations go to the file.
+bool martlet_overflow_has_room(size_t size);
+
 /// The bytes of the heap, whether or not their pages have been touched, without those in the file.
 size_t martlet_overflow_heap_bytes(void);
 
