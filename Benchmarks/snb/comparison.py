@@ -1,4 +1,4 @@
-"""Asks Martlet and its peers in turns, compares the answers, and prints a table: `bench_snb` and `bench_snb_bi`."""
+"""Asks Martlet and its peers in turns, compares the answers, and prints a table: `bench_snb`, `bench_snb_bi` and `bench_tpch`."""
 
 import argparse
 import decimal
@@ -14,11 +14,12 @@ from support.measuring import processor_seconds
 from support.timed_bolt import Refused, Rows
 
 from . import graph
-from .engines import PEERS, Engine, Martlet
+from .engines import PEERS, Engine, Martlet, Peers
 from .questions import Parameters, Question
 
 TIMEOUT = "timeout"
 DIFFERS = "differs"
+FLOAT_TOLERANCE: float = 1e-10
 
 
 @dataclass
@@ -50,8 +51,12 @@ class Result:
 def add_options(parser: argparse.ArgumentParser, peers: list[str]) -> None:
     graph.add_options(parser)
     parser.add_argument("--peers", nargs="*", choices=list(PEERS), default=peers)
+    add_measuring_options(parser)
+
+
+def add_measuring_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--only", nargs="*", help="names of questions, as in the table")
-    parser.add_argument("--rounds", type=int, default=5, help="each has other parameters")
+    parser.add_argument("--rounds", type=int, default=5, help="each has other parameters, where a workload draws them")
     parser.add_argument("--limit", type=float, default=20, help="seconds for one answer")
     parser.add_argument("--enough", type=float, default=3, help="an engine gets no more rounds after these seconds")
     parser.add_argument("--processor", action="store_true", help="processor time, for a busy machine")
@@ -72,6 +77,16 @@ def comparable(rows: Rows, question: Question) -> Rows:
     column_count = question.get("columns")
     rows = [[comparable_value(value) for value in row[:column_count]] for row in rows]
     return sorted(rows) if question.get("unordered") else rows
+
+
+def agree(own: Any, right: Any) -> bool:
+    """Large sums of floats differ in their last digits with the order of adding."""
+    if isinstance(own, list) and isinstance(right, list):
+        return len(own) == len(right) and all(map(agree, own, right))
+    are_numbers = isinstance(own, (int, float)) and isinstance(right, (int, float))
+    if are_numbers and float in (type(own), type(right)):
+        return math.isclose(own, right, rel_tol=FLOAT_TOLERANCE)
+    return bool(own == right)
 
 
 def measure(
@@ -98,7 +113,7 @@ def measure(
                 result.answers.append(comparable(rows, question))
     expected = results.get("DuckDB", Result()).answers or results["Martlet"].answers
     for result in results.values():
-        if any(own != right for own, right in zip(result.answers, expected)):
+        if not all(map(agree, result.answers, expected)):
             result.note = DIFFERS
     return results
 
@@ -109,6 +124,15 @@ def ratio(results: dict[str, Result]) -> float:
     peers = [result for name, result in results.items() if name != "Martlet"]
     times = [result.seconds for result in peers if result.seconds and not result.note]
     return own / min(times) if own and times else math.nan
+
+
+def print_mean(ratios: dict[str, float]) -> None:
+    known = {name: value for name, value in ratios.items() if not math.isnan(value)}
+    if not known:
+        return
+    worst = max(known, key=known.__getitem__)
+    mean = statistics.geometric_mean(known.values())
+    print(f"\nGeometric mean of {len(known)} ratios: {mean:.2f}. The worst is {worst} with {known[worst]:.3g}.")
 
 
 def print_plan(step: dict[str, Any], depth: int = 0) -> None:
@@ -124,6 +148,7 @@ def run(
     questions: dict[str, Question],
     sets: list[Parameters],
     martlet_type: type[Martlet] = Martlet,
+    peers: Peers = PEERS,
 ) -> None:
     with ExitStack() as stack:
         martlet = martlet_type(stack, options.work, options.program)
@@ -137,14 +162,17 @@ def run(
 
         engines: dict[str, Engine] = {"Martlet": martlet}
         for name in options.peers:
-            engines[name] = PEERS[name](stack, options.work)
+            engines[name] = peers[name](stack, options.work)
         print(f"| ms | {' | '.join(engines)} | Martlet by the best |")
         print("|---" * (len(engines) + 2) + "|")
         summaries = {}
+        ratios = {}
         for name, question in questions.items():
             results = measure(question, engines, sets, options)
             cells = [result.cell() for result in results.values()]
-            print(f"| {name} | {' | '.join(cells)} | {ratio(results):.3g} |", flush=True)
+            ratios[name] = ratio(results)
+            print(f"| {name} | {' | '.join(cells)} | {ratios[name]:.3g} |", flush=True)
             summaries[name] = {engine: result.summary() for engine, result in results.items()}
             if options.json:
                 options.json.write_text(json.dumps(summaries, indent=1))
+        print_mean(ratios)

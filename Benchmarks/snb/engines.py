@@ -49,10 +49,13 @@ class Martlet(Engine):
     has_datetimes = False
 
     def __init__(self, stack: ExitStack, work: str, program: str) -> None:
-        directory = ensure_store(work, program, self.has_datetimes)
+        directory = self.ensure_store(work, program)
         server = start_martlet(stack, program, directory, {"martlet.query.parallelism": 1})
         self.pid = server.process.pid
         self.client = TimedBolt(server.bolt)
+
+    def ensure_store(self, work: str, program: str) -> str:
+        return ensure_store(work, program, self.has_datetimes)
 
     def text(self, question: Question) -> str:
         return question["cypher"]
@@ -283,4 +286,5 @@ class FalkorDB(Engine):
         return seconds, [self.decode(self.LIST, row) for row in answer[1]]
 
 
-PEERS: dict[str, Callable[[ExitStack, str], Engine]] = {"DuckDB": DuckDB, "Ladybug": Ladybug, "FalkorDB": FalkorDB}
+Peers = dict[str, Callable[[ExitStack, str], Engine]]
+PEERS: Peers = {"DuckDB": DuckDB, "Ladybug": Ladybug, "FalkorDB": FalkorDB}

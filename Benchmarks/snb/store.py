@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 import tempfile
+from collections.abc import Callable, Iterable
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -40,34 +41,47 @@ def export(tables: duckdb.DuckDBPyConnection, directory: str, has_datetimes: boo
     return options
 
 
-def create_schema(program: str, directory: str) -> None:
+def create_schema(program: str, directory: str, statements: list[str]) -> None:
     with ExitStack() as stack:
         server = start_martlet(stack, program, directory)
         client = TimedBolt(server.bolt)
-        for label in graph.LABELS_WITH_KEY:
-            client.ask(f"CREATE CONSTRAINT FOR (n:{label}) REQUIRE n.id IS UNIQUE")
-        for label, key in graph.INDEXES:
-            client.ask(f"CREATE INDEX FOR (n:{label}) ON (n.{key})")
+        for statement in statements:
+            client.ask(statement)
         client.ask("CALL db.awaitIndexes(600)")
         # A graceful end leaves everything in a checkpoint.
         server.end()
 
 
-def ensure_store(work: str, program: str, has_datetimes: bool = False) -> str:
-    """Returns the folder. Times are datetimes, or else milliseconds."""
-    directory = f"{work}/martlet-datetimes" if has_datetimes else f"{work}/martlet"
+def unique_ids(labels: Iterable[str]) -> list[str]:
+    return [f"CREATE CONSTRAINT FOR (n:{label}) REQUIRE n.id IS UNIQUE" for label in labels]
+
+
+def ensure_imported(directory: str, program: str, write_files: Callable[[str], list[str]], schema: list[str]) -> None:
+    """`write_files` fills a directory with CSV files, and returns the importer's options for them."""
     stamp = Path(directory, "loaded")
     if stamp.exists():
-        return directory
+        return
     shutil.rmtree(directory, ignore_errors=True)
     os.makedirs(directory)
-    with tempfile.TemporaryDirectory(dir=work) as files, graph.open_tables(work) as tables:
-        command = [program, "import", "--into", f"{directory}/graph.db", *export(tables, files, has_datetimes)]
+    with tempfile.TemporaryDirectory(dir=os.path.dirname(directory)) as files:
+        command = [program, "import", "--into", f"{directory}/graph.db", *write_files(files)]
         imported = subprocess.run(command, capture_output=True, text=True)
     if imported.returncode != 0:
         raise SystemExit(f"The import failed:\n{imported.stdout}{imported.stderr}")
-    create_schema(program, directory)
+    create_schema(program, directory, schema)
     stamp.write_text(imported.stdout)
+
+
+def ensure_store(work: str, program: str, has_datetimes: bool = False) -> str:
+    """Returns the folder. Times are datetimes, or else milliseconds."""
+
+    def write_files(files: str) -> list[str]:
+        with graph.open_tables(work) as tables:
+            return export(tables, files, has_datetimes)
+
+    directory = f"{work}/martlet-datetimes" if has_datetimes else f"{work}/martlet"
+    indexes = [f"CREATE INDEX FOR (n:{label}) ON (n.{key})" for label, key in graph.INDEXES]
+    ensure_imported(directory, program, write_files, unique_ids(graph.LABELS_WITH_KEY) + indexes)
     return directory
 
 
