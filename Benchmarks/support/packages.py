@@ -18,6 +18,7 @@ GROUPS = {
     "storage": [NUMPY, "kuzu==0.11.3"],
     "queries": [DUCKDB, NUMPY, "igraph==1.0.0"],
     "peers": [DUCKDB, LADYBUG, NUMPY, PYARROW, "falkordb-bin==1.4.1", "psycopg[binary]==3.3.10", "redis==8.2.1"],
+    "tpch": [DUCKDB, NUMPY, PYARROW, "tpchgen-cli==4.0.0"],
     "python": [DUCKDB, LADYBUG, NUMPY, PYARROW, "pandas==3.1.2"],
 }
 
