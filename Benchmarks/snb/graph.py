@@ -2,6 +2,7 @@
 
 import argparse
 import os
+from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
 
@@ -78,15 +79,20 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     public_files.add_option(parser)
 
 
-def ensure_tables(work: str, scale: float, seed: int) -> None:
+def ensure_filled(work: str, fill: Callable[[str], None]) -> None:
+    """`fill` makes the tables in a new DuckDB file. Only a complete file is used again."""
     finished = Path(work, "tables.duckdb")
     if finished.exists():
         return
     os.makedirs(work, exist_ok=True)
     unfinished = Path(work, "new.duckdb")
     unfinished.unlink(missing_ok=True)
-    generate(str(unfinished), scale, seed)
+    fill(str(unfinished))
     unfinished.rename(finished)
+
+
+def ensure_tables(work: str, scale: float, seed: int) -> None:
+    ensure_filled(work, lambda path: generate(path, scale, seed))
 
 
 def open_tables(work: str) -> duckdb.DuckDBPyConnection:

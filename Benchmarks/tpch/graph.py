@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import duckdb
-from snb.graph import columns, open_tables
+from snb.graph import columns, ensure_filled, open_tables
 
 # The generator's file for each table, and our names for its columns in their order.
 TABLES: dict[str, tuple[str, str]] = {
@@ -79,21 +79,18 @@ def load(tables: duckdb.DuckDBPyConnection, table: str, directory: str) -> None:
     tables.execute(f"CREATE TABLE {table} AS SELECT {', '.join(fields)} {source}")
 
 
-def ensure_tables(work: str, scale: float) -> None:
-    finished = Path(work, "tables.duckdb")
-    if finished.exists():
-        return
-    os.makedirs(work, exist_ok=True)
-    unfinished = Path(work, "new.duckdb")
-    unfinished.unlink(missing_ok=True)
+def generate(path: str, scale: float) -> None:
     generator = Path(sys.executable).with_name("tpchgen-cli")
-    with tempfile.TemporaryDirectory(dir=work) as files:
+    with tempfile.TemporaryDirectory(dir=os.path.dirname(path)) as files:
         subprocess.run([generator, "parquet", "-s", str(scale), "--output-dir", files], check=True)
-        with duckdb.connect(unfinished, config={"autoinstall_known_extensions": False}) as tables:
+        with duckdb.connect(path, config={"autoinstall_known_extensions": False}) as tables:
             tables.execute("SET enable_progress_bar = false")
             for table in TABLES:
                 load(tables, table, files)
-    unfinished.rename(finished)
+
+
+def ensure_tables(work: str, scale: float) -> None:
+    ensure_filled(work, lambda path: generate(path, scale))
 
 
 def scale_of(work: str) -> float:
