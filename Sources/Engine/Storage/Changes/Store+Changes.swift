@@ -63,8 +63,10 @@ extension Store {
 
     func pruneLogWhileCheckpointing(_ retention: ChangeRetention) throws(GraphError) {
         let capture = state.capture
+        let needless = checkpointed.transactionID
+        let held = space.level == .ample ? options.logHolds?.earliest(in: log, of: directory) : nil
         try log.prune(
-            upTo: checkpointed.transactionID, now: wallClockMilliseconds(),
+            upTo: min(needless, held ?? needless), now: wallClockMilliseconds(),
             changes: capture.isOn ? (capture.start, retention) : nil)
     }
 }

@@ -90,6 +90,8 @@ public final class Store: Sendable {
         public var syncsLog = true
         /// How much of the log is kept for slaves and incremental backups, beyond what recovery needs.
         public var logRetention = LogRetention.bytes(512 << 20)
+        /// What standbys still need of the log.
+        package var logHolds: LogHolds?
         /// How much of the log is kept while the store captures changes.
         package var changeRetention = ChangeRetention()
         /// Whether a new store gets node 0, the reference node of Neo4j 1.8's API.
