@@ -178,12 +178,13 @@ var targets: [Target] = [
         "Cluster/Replication", ["GraphModel", "FileSystem", "Security", "Storage", "Coordination"],
         exclude: ["DESIGN.md"]),
     module("Cluster/Reconciliation", ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication"]),
+    module("Cluster/Standby", ["GraphModel", "FileSystem", "Storage", "Coordination"]),
 
     module(
         "Library/Database",
         [
             "GraphModel", "FileSystem", "Security", "Storage", "Cypher", "DataScience", "QueryEngine", "Coordination",
-            "Replication", "Reconciliation",
+            "Replication", "Reconciliation", "Standby",
         ]),
     module(
         "Library/Martlet",
@@ -218,7 +219,7 @@ var targets: [Target] = [
         [
             "GraphModel", "FileSystem", "JSON", "Gzip", "MartletText", "MartletTime", "Security", "LuceneQuery",
             "Storage", "Cypher", "Traversal", "QueryEngine", "Gremlin", "Database", "Transport", "HTTPServer",
-            "HTTPClient", "Transfer", "Authentication", "CWebAdmin", "NIOCore", "NIOPosix",
+            "HTTPClient", "Transfer", "Authentication", "Standby", "CWebAdmin", "NIOCore", "NIOPosix",
         ], exclude: ["DESIGN.md"]),
     module(
         "Server/BoltServer",
@@ -231,7 +232,7 @@ var targets: [Target] = [
         [
             "GraphModel", "FileSystem", "Security", "Storage", "Cypher", "QueryEngine", "Coordination",
             "EtcdCoordination", "Replication", "Database", "TLS", "Transport", "HTTPClient", "Backup", "Authentication",
-            "RESTServer", "BoltServer", "NIOCore", "NIOPosix",
+            "Standby", "RESTServer", "BoltServer", "NIOCore", "NIOPosix",
         ], exclude: ["DESIGN.md"]),
 
     module("Server/MartletServer", ["FileSystem", "Martlet", "RESTServer", "ServerRuntime", "Logging"]),
@@ -336,6 +337,7 @@ targets += [
     tests(
         "Cluster/ReplicationTests",
         ["GraphModel", "FileSystem", "Security", "Storage", "Coordination", "Replication", "TestSupport"]),
+    tests("Cluster/StandbyTests", ["GraphModel", "FileSystem", "Storage", "Standby", "TestSupport"]),
     tests(
         "Cluster/SimulationTests",
         ["GraphModel", "FileSystem", "Storage", "Replication", "Simulation", "TestSupport"],

@@ -1,0 +1,164 @@
+internal import Coordination
+internal import FileSystem
+internal import GraphModel
+
+/// Decides from which member one database of a standby comes, and whether by entries or by a copy.
+///
+/// | stage | ends when | next |
+/// | --- | --- | --- |
+/// | idle | a member has the database, and is as far | subscribed; copying, if there is no sound store or no log for it |
+/// | subscribed | the member refuses or goes, or gives nothing while another one has more | idle |
+/// | copying | the copy is whole; it fails | copied; idle |
+/// | copied | a member has released the copy's last transaction | idle, on the new store |
+struct FollowedDatabase {
+    enum Stage: Equatable {
+        case idle
+        /// `end` is that of the log, with the entries that are being appended.
+        case subscribed(source: Int, ticket: UInt64, end: LogPosition, isAccepted: Bool)
+        case copying(source: Int)
+        case copied(end: TransactionID)
+    }
+
+    /// A member that is heard, and has the database.
+    struct Candidate {
+        /// One that is further behind its master is a source only for want of another.
+        private static let ageMaximum: Milliseconds = 1000
+
+        let source: Int
+        let offer: Offer
+
+        var isFresh: Bool { offer.age.map { $0 <= Self.ageMaximum } ?? false }
+
+        func isWorse(than other: Candidate) -> Bool {
+            guard isFresh == other.isFresh else { return other.isFresh }
+            return (offer.released ?? .zero, offer.applied) < (other.offer.released ?? .zero, other.offer.applied)
+        }
+    }
+
+    enum Step: Equatable {
+        case subscribe(source: Int)
+        case unsubscribe(source: Int)
+        case copy(source: Int)
+        case install
+    }
+
+    private static let firstPatience: Milliseconds = 1000
+    private static let doublingCountMaximum: Int = 10
+    /// A refusal of the standby's position is believed for so long.
+    private static let verdictTime: Milliseconds = 30_000
+    private static let firstPause: Milliseconds = 250
+    private static let pauseDoublingCountMaximum: Int = 7
+
+    var stage: Stage = .idle
+    var meter: LagMeter = LagMeter()
+    let createdAt: Instant
+    /// The last transaction that the primary is known to have committed.
+    var committed: TransactionID = .zero
+    /// Whether a member has had another history, and none has accepted this one since.
+    private(set) var isParted: Bool = false
+    /// The last refusal or failure, until entries can flow again.
+    private(set) var trouble: String?
+    private var refusals: [Int: (refusal: Refusal, until: Instant)] = [:]
+    private var failureCount: Int = 0
+    /// Since when another member would be the better source.
+    private var dissatisfiedSince: Instant?
+    /// Changes of the source since the last entries. Each doubles the patience, since one entry may take long to arrive.
+    private var fruitlessMoveCount: Int = 0
+
+    init(now: Instant) { createdAt = now }
+
+    var source: Int? {
+        switch stage {
+        case .subscribed(let source, _, _, _), .copying(let source): source
+        case .idle, .copied: nil
+        }
+    }
+
+    var isFollowing: Bool { if case .subscribed(_, _, _, true) = stage { true } else { false } }
+
+    // MARK: Events
+
+    /// The store is known to be a prefix of the primary's.
+    mutating func noteProof() {
+        isParted = false
+        trouble = nil
+        refusals = [:]
+    }
+
+    mutating func noteEntries(fromFreshSource isFresh: Bool) {
+        failureCount = 0
+        fruitlessMoveCount = 0
+        if isFresh { dissatisfiedSince = nil }
+    }
+
+    /// Leaves a source alone for a while.
+    mutating func noteRefusal(_ refusal: Refusal, by source: Int, _ text: String, now: Instant) {
+        let pause = Self.firstPause.doubled(failureCount, atMost: Self.pauseDoublingCountMaximum)
+        refusals[source] = (refusal, now + (refusal == .unavailable ? pause : Self.verdictTime))
+        failureCount += 1
+        if refusal == .parted || !isParted { trouble = text }
+        if refusal == .parted { isParted = true }
+        stage = .idle
+    }
+
+    /// A new connection may be to a member that has another store now.
+    mutating func noteEndOfLink(to source: Int) {
+        refusals[source] = nil
+        if case .subscribed(source, _, _, _) = stage { stage = .idle }
+    }
+
+    // MARK: Deciding
+
+    /// - Parameters:
+    ///   - mayTake: false while nothing may come, whatever the store could take.
+    ///   - mayCopy: whether a further copy may begin.
+    mutating func nextStep(
+        _ held: HeldDatabase, among candidates: [Candidate], mayTake: Bool, mayCopy: Bool, now: Instant
+    ) -> Step? {
+        refusals = refusals.filter { now < $0.value.until }
+        // Readers must never go back in time.
+        let farEnough = candidates.filter { $0.offer.applied >= held.position.transactionID }
+        let willing = farEnough.filter { refusals[$0.source] == nil }
+        switch stage {
+        case .idle:
+            dissatisfiedSince = nil
+            guard mayTake, held.obstacle == nil else { return nil }
+            if held.hasStore, !held.isDamaged, let best = Self.best(of: willing) {
+                return .subscribe(source: best.source)
+            }
+            guard mayCopy, !refusals.values.contains(where: { $0.refusal == .parted }) else { return nil }
+            let withoutLog = farEnough.filter { refusals[$0.source]?.refusal == .pruned }
+            return Self.best(of: willing + withoutLog).map { .copy(source: $0.source) }
+        case .subscribed(let source, _, let end, _):
+            invariant(end == held.position, "all entries are applied before the next plan")
+            guard mayTake, held.obstacle == nil, !held.isDamaged else { return .unsubscribe(source: source) }
+            return isTimeToLeave(source, held, among: willing, now: now) ? .unsubscribe(source: source) : nil
+        case .copying: return nil
+        case .copied(let end):
+            let isReleased = candidates.contains { candidate in candidate.offer.released.map { $0 >= end } ?? false }
+            return mayTake && isReleased ? .install : nil
+        }
+    }
+
+    private static func best(of candidates: [Candidate]) -> Candidate? { candidates.max { $0.isWorse(than: $1) } }
+
+    private mutating func isTimeToLeave(
+        _ source: Int, _ held: HeldDatabase, among candidates: [Candidate], now: Instant
+    )
+        -> Bool
+    {
+        let isOwnFresh = candidates.contains { $0.source == source && $0.isFresh }
+        let hasBetter = candidates.contains { other in
+            let hasMore = other.offer.released ?? .zero > held.position.transactionID
+            return other.source != source && other.isFresh && (hasMore || !isOwnFresh)
+        }
+        // While the store is busy, it is the standby that lets nothing come.
+        dissatisfiedSince = hasBetter && !held.isBusy ? dissatisfiedSince ?? now : nil
+        let patience = Self.firstPatience.doubled(fruitlessMoveCount, atMost: Self.doublingCountMaximum)
+        guard let since = dissatisfiedSince, now >= since + patience else { return false }
+        fruitlessMoveCount += 1
+        // It may still have the best offer, and fail to send it.
+        refusals[source] = (.unavailable, now + Self.firstPatience)
+        return true
+    }
+}

@@ -1,0 +1,141 @@
+package import FileSystem
+package import GraphModel
+
+// The bytes of both files are in `docs/internals/formats/standby-link.md`.
+
+/// What a server that is a standby, or has been one, must not forget.
+package struct StandbyRecord: Sendable, Equatable {
+    /// Follows the path of the default store in the name of its file.
+    package static let suffix: String = ".side"
+    private static let format: CheckedFormat = CheckedFormat(magic: "MSID", version: 1)
+
+    /// It outranks the settings, so that a restart with an old configuration neither promotes nor demotes.
+    package var isPromoted: Bool = false
+    /// The databases whose stores may have what the primary lacks: they were there before the server became a standby, or a
+    /// member has had another history. A copy does not replace such a store, but sets it aside.
+    package var unproven: Set<DatabaseID> = []
+
+    package init() {}
+
+    package func encode() -> [UInt8] {
+        Self.format.encode { writer in
+            writer.write(isPromoted)
+            writer.write(UInt32(unproven.count))
+            for database in unproven.sorted() { writer.write(database.rawValue) }
+        }
+    }
+
+    package init(decoding bytes: [UInt8]) throws(MalformedBytes) {
+        var reader = try Self.format.body(of: bytes)
+        isPromoted = try reader.readBool()
+        for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) { unproven.insert(try reader.readDatabase()) }
+    }
+}
+
+/// The standbys that a server has heard of, and how far they had come. It keeps log for them, also across its restarts.
+package struct StandbyRoster: Sendable, Equatable {
+    package struct Entry: Sendable, Equatable {
+        /// Milliseconds since 1970.
+        package let heardAt: Int64
+        /// What the standby has said then.
+        let reportedLag: Milliseconds
+        package let positions: [DatabaseID: TransactionID]
+
+        package func silence(wallClock: Int64) -> Milliseconds { Milliseconds(UInt64(clamping: wallClock &- heardAt)) }
+
+        /// It may have got nothing since it was heard.
+        package func lag(wallClock: Int64) -> Milliseconds {
+            Milliseconds(reportedLag.rawValue &+ silence(wallClock: wallClock).rawValue)
+        }
+    }
+
+    /// Follows the path of the default store in the name of its file.
+    package static let suffix: String = ".standbys"
+    private static let format: CheckedFormat = CheckedFormat(magic: "MSBY", version: 1)
+    /// A further one takes the place of that which has been silent for longest.
+    package static let countMaximum: Int = 16
+
+    /// By name.
+    package private(set) var entries: [String: Entry] = [:]
+
+    package init() {}
+
+    package mutating func note(_ news: LinkSource.News, wallClock: Int64) {
+        switch news {
+        case .left(let name): entries[name] = nil
+        case .report(let name, let lag, let positions):
+            if entries[name] == nil, entries.count == Self.countMaximum,
+                let oldest = entries.min(by: { ($0.value.heardAt, $0.key) < ($1.value.heardAt, $1.key) })
+            {
+                entries[oldest.key] = nil
+            }
+            entries[name] = Entry(heardAt: wallClock, reportedLag: lag, positions: positions)
+        }
+    }
+
+    package func encode() -> [UInt8] {
+        Self.format.encode { writer in
+            writer.write(UInt32(entries.count))
+            for (name, entry) in entries.sorted(by: { $0.key < $1.key }) {
+                writer.write(string: name)
+                writer.write(entry.heardAt)
+                writer.write(entry.reportedLag.rawValue)
+                writer.write(UInt32(entry.positions.count))
+                for (database, transaction) in entry.positions.sorted(by: { $0.key < $1.key }) {
+                    writer.write(database.rawValue)
+                    writer.write(transaction.rawValue)
+                }
+            }
+        }
+    }
+
+    package init(decoding bytes: [UInt8]) throws(MalformedBytes) {
+        var reader = try Self.format.body(of: bytes)
+        for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 24)) {
+            let name = try reader.readName()
+            let heardAt: Int64 = try reader.read()
+            let lag = Milliseconds(try reader.readCounter())
+            var positions: [DatabaseID: TransactionID] = [:]
+            for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 16)) {
+                let database = try reader.readDatabase()
+                positions[database] = TransactionID(try reader.readCounter())
+            }
+            entries[name] = Entry(heardAt: heardAt, reportedLag: lag, positions: positions)
+        }
+    }
+}
+
+/// A small file: a mark, a version, a body, and the CRC-32C of all that.
+private struct CheckedFormat {
+    private static let checksumByteCount: Int = 4
+
+    let magic: String
+    let version: UInt16
+
+    func encode(_ writeBody: (inout ByteWriter) -> Void) -> [UInt8] {
+        var writer = ByteWriter()
+        writer.write(raw: magic.utf8)
+        writer.write(version)
+        writeBody(&writer)
+        writer.write(CRC32C.checksum(writer.bytes))
+        return writer.bytes
+    }
+
+    func body(of bytes: [UInt8]) throws(MalformedBytes) -> ByteReader {
+        let checked = Array(bytes.dropLast(Self.checksumByteCount))
+        var end = ByteReader(bytes.suffix(Self.checksumByteCount))
+        guard try end.read(UInt32.self) == CRC32C.checksum(checked) else {
+            throw MalformedBytes(offset: checked.count, detail: "the checksum is wrong")
+        }
+        var reader = ByteReader(checked)
+        guard try reader.readRaw(magic.utf8.count).elementsEqual(magic.utf8) else {
+            throw MalformedBytes(offset: 0, detail: "it does not begin with \(magic)")
+        }
+        let found: UInt16 = try reader.read()
+        guard found == version else {
+            throw MalformedBytes(
+                offset: magic.utf8.count, detail: "its format is \(found), and this program knows \(version)")
+        }
+        return reader
+    }
+}

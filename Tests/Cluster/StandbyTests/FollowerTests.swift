@@ -1,0 +1,156 @@
+import FileSystem
+import GraphModel
+import Standby
+import Storage
+import Testing
+
+/// What the simulation's single history cannot have: other histories, other installations, other releases.
+@Suite struct FollowerTests {
+    /// A standby with one database, and one member whose messages arrive at once.
+    private final class Pair {
+        var member: ModelMember
+        var store: Store
+        var isBusy = false
+        var source = LinkSource()
+        private var follower: Follower
+        private(set) var status = FollowerStatus()
+        /// Without messages and notes.
+        private(set) var done: [FollowerAction] = []
+
+        init(_ store: Store, following primary: Store, unproven: Set<DatabaseID> = [], mayFollowLogins: Bool = true) {
+            self.store = store
+            member = ModelMember([.default: primary])
+            var options = Follower.Options(name: "far", addresses: ["a:1"], protocolVersion: 7)
+            options.mayFollowLogins = mayFollowLogins
+            follower = Follower(options, unproven: unproven)
+            follower.connected(to: 0)
+        }
+
+        var problem: String { status.databases[.default]?.problem ?? "" }
+
+        func run(steps: Int = 5) throws {
+            for _ in 0..<steps {
+                member.now = member.now + 100
+                for message in source.step(at: member) {
+                    try act { follower.receive(message, from: 0, now: member.now, into: &$0) }
+                }
+                var held = HeldDatabase(name: "neo4j")
+                held.storeID = store.storeID
+                held.position = store.applied
+                held.isBusy = isBusy
+                try act { status = follower.plan([.default: held], now: member.now, wallClock: 0, into: &$0) }
+            }
+        }
+
+        private func act(_ decide: (inout [FollowerAction]) -> Void) throws {
+            var actions: [FollowerAction] = []
+            decide(&actions)
+            for action in actions {
+                switch action {
+                case .send(let message, _): _ = try source.receive(message)
+                case .append(let records, _): try store.take(records)
+                case .note: break
+                case .copy(let id, _):
+                    done.append(action)
+                    follower.copied(id, upTo: member.databases[id]?.store.applied.transactionID ?? .zero)
+                case .install(let id, _):
+                    done.append(action)
+                    store = try #require(member.databases[id]).store.copy(to: "copy", on: CrashableFileSystem())
+                    try act { follower.installed(id, into: &$0) }
+                case .recordUnproven: done.append(action)
+                }
+            }
+        }
+    }
+
+    private let primary: History
+    private let copy: Store
+
+    init() throws {
+        primary = try History()
+        try primary.commit()
+        copy = try primary.store.copy(to: "standby", on: CrashableFileSystem())
+    }
+
+    private func outgrowTheLog() throws {
+        for _ in 0..<30 { try primary.commit() }
+        try primary.store.checkpoint()
+    }
+
+    @Test func aStoreOfAnotherHistoryIsKeptAsItIs() throws {
+        try History(copy).commit(nodeCount: 2)
+        let end = copy.applied
+        for _ in 0..<2 { try primary.commit() }
+        let pair = Pair(copy, following: primary.store)
+        try pair.run()
+        #expect(pair.done == [.recordUnproven([.default])])
+        #expect(pair.store.applied == end)
+        #expect(pair.problem.contains("another history"))
+
+        // Once the primary cannot tell any more, the store is copied, and the former one set aside.
+        try outgrowTheLog()
+        try pair.run(steps: 320)
+        #expect(
+            pair.done.dropFirst() == [
+                .copy(.default, source: 0), .install(.default, keepsFormer: true), .recordUnproven([]),
+            ])
+        #expect(pair.store.applied == primary.store.applied)
+        #expect(pair.problem == "")
+    }
+
+    @Test(arguments: [false, true]) func aStoreBehindTheLogIsCopiedAgain(wasThereBefore: Bool) throws {
+        try outgrowTheLog()
+        let pair = Pair(copy, following: primary.store, unproven: wasThereBefore ? [.default] : [])
+        try pair.run()
+        #expect(pair.done.prefix(2) == [.copy(.default, source: 0), .install(.default, keepsFormer: wasThereBefore)])
+        #expect(pair.status.databases[.default]?.state == .following)
+    }
+
+    @Test func aStandbyThatIsAheadWaitsAndItsLagGrows() throws {
+        try History(copy).commit()
+        let pair = Pair(copy, following: primary.store)
+        try pair.run(steps: 50)
+        #expect(pair.done.isEmpty)
+        #expect(pair.problem.contains("as far as the standby, to tx 2"))
+        #expect(pair.status.lag(at: pair.member.now) > 4000)
+    }
+
+    @Test(arguments: ["another installation", "upgrade the standby", "auth_enabled"])
+    func aMemberThatMustNotBeFollowedIsNamed(remedy: String) throws {
+        try primary.commit()
+        let pair = Pair(copy, following: primary.store, mayFollowLogins: false)
+        switch remedy {
+        case "another installation": pair.member.profile.storeID = StoreID(7)
+        case "upgrade the standby": pair.member.profile.protocolVersion = 8
+        default: pair.member.profile.asksForLogin = true
+        }
+        try pair.run()
+        #expect(pair.problem.contains(remedy))
+        #expect(pair.done.isEmpty)
+        #expect(pair.store.applied.transactionID == TransactionID(1))
+    }
+
+    @Test func aLinkThatFailsInEverNewWaysIsNotedOnceAMinute() {
+        var follower = Follower(Follower.Options(name: "far", addresses: ["a:1"], protocolVersion: 7), unproven: [])
+        var actions: [FollowerAction] = []
+        for second in UInt64(0)..<150 {
+            follower.disconnected(from: 0, reason: "failure \(second)")
+            _ = follower.plan([:], now: Instant(nanoseconds: second * 1_000_000_000), wallClock: 0, into: &actions)
+        }
+        #expect(actions == [0, 60, 120].map { .note(.warning, "the primary at a:1: failure \($0)") })
+    }
+
+    @Test func aBusyStoreGetsNoMoreThanTheWindow() throws {
+        for _ in 0..<20 { try primary.commit() }
+        let pair = Pair(copy, following: primary.store)
+        pair.source.windowByteCount = 1
+        pair.source.batchByteCount = 1
+        pair.isBusy = true
+        try pair.run(steps: 30)
+        #expect(pair.store.applied.transactionID == TransactionID(2))
+        #expect(pair.status.lagTransactions == 19)
+        pair.isBusy = false
+        try pair.run(steps: 30)
+        #expect(pair.store.applied == primary.store.applied)
+    }
+}

@@ -1,0 +1,50 @@
+import FileSystem
+import GraphModel
+import Standby
+import TestSupport
+import Testing
+
+@Suite struct LinkSimulationTests {
+    /// The simulation checks after each change that a store is a prefix, never goes back, and is not ahead of the users.
+    @Test func aStandbyHoldsAPrefixThroughFaultsAndCatchesUp() throws {
+        let limit = RunLimit()
+        var counts: [String: Int] = [:]
+        for seed in 0..<300 where limit.allowsMore(after: seed, atLeast: 6) {
+            let simulation = try LinkSimulation(seed: UInt64(seed))
+            #expect(throws: Never.self, "seed \(seed)") {
+                try simulation.run(seconds: 40)
+                simulation.hasFaults = false
+                simulation.commitsData = false
+                for _ in 0..<60 where !simulation.hasCaughtUp { try simulation.run(seconds: 1) }
+            }
+            #expect(simulation.hasCaughtUp, "seed \(seed): \(simulation.status)")
+            counts.merge(simulation.counts, uniquingKeysWith: +)
+        }
+        for event in ["crashes", "moves", "pruned", "first copies", "later copies"] {
+            #expect(counts[event, default: 0] > 0, "no seed has reached \(event): \(counts)")
+        }
+        #expect(counts["parted"] == nil)
+    }
+
+    @Test func theCheckNoticesMembersThatIgnoreTheUsers() throws {
+        let simulation = try LinkSimulation(seed: 1)
+        simulation.ignoresUsers = true
+        let violation = #expect(throws: LinkSimulation.Violation.self) { try simulation.run(seconds: 60) }
+        #expect(violation?.description.contains("before the users") == true)
+    }
+
+    @Test func withoutFaultsEachEntryCrossesOnceAndTheLagIsShort() throws {
+        let simulation = try LinkSimulation(seed: 2)
+        simulation.hasFaults = false
+        try simulation.run(seconds: 20)
+        simulation.commitsData = false
+        try simulation.run(seconds: 4)
+        #expect(simulation.hasCaughtUp)
+        // The first copies bring a few.
+        #expect(
+            (simulation.commitCount * 9 / 10...simulation.commitCount).contains(simulation.counts["entries sent"] ?? 0))
+        #expect(simulation.status.lagTransactions == 0)
+        #expect(simulation.status.lag(at: simulation.now) < 300)
+        #expect(simulation.status.databases.values.allSatisfy { $0.state == .following && $0.problem == nil })
+    }
+}
