@@ -37,8 +37,12 @@ final class BackupConnection: Sendable {
     var takenByteCount: UInt64 { taken.load(ordering: .relaxed) }
 
     /// Connects. Blocks; not for event loops or threads of the concurrency pool.
+    ///
+    /// - Parameter advice: for a connection that ends before any answer. A server that wants TLS hangs up on a client without it.
     static func open(
-        _ peer: HostPort, security: TLSClient?, group: any EventLoopGroup, timeouts: Timeouts
+        _ peer: HostPort, security: TLSClient?, group: any EventLoopGroup, timeouts: Timeouts,
+        advice: String =
+            ". If its clients log in, name its secret with --secret-file; with ha.tls=true, name --tls-ca, --tls-certificate and --tls-key"
     ) throws(GraphError) -> BackupConnection {
         let queue = Monitor(Queue())
         let clock = ActivityClock()
@@ -50,7 +54,7 @@ final class BackupConnection: Sendable {
                 channel.eventLoop.makeCompletedFuture {
                     try channel.pipeline.syncOperations.addHandlers([
                         ActivityHandler(clock), ByteToMessageHandler(FrameDecoder()),
-                        QueueHandler(peer: peer) { event in
+                        QueueHandler(peer: peer, firstAdvice: advice) { event in
                             defer { queue.signal() }
                             return queue.withLock { queue in
                                 switch event {
@@ -92,7 +96,7 @@ final class BackupConnection: Sendable {
 
     func send(_ selection: CopySelection) { send(selection.bits) }
 
-    private func send(_ payload: [UInt8]) {
+    func send(_ payload: [UInt8]) {
         var buffer = channel.allocator.buffer(capacity: 256)
         Frame.write(payload, into: &buffer)
         channel.writeAndFlush(buffer, promise: nil)
@@ -117,7 +121,8 @@ final class BackupConnection: Sendable {
         return answer
     }
 
-    private func nextFrame() throws(GraphError) -> [UInt8] {
+    /// The same as it came.
+    func nextFrame() throws(GraphError) -> [UInt8] {
         let start = monotonicNanoseconds()
         let silence = timeouts.silence.rawValue * 1_000_000
         while true {
@@ -202,15 +207,12 @@ private final class QueueHandler: ChannelInboundHandler {
     /// Returns whether there is room for more.
     private let report: @Sendable (Event) -> Bool
     private var hasAnswered = false
-    /// A server that wants TLS hangs up on a client without it.
-    private var advice: String {
-        hasAnswered
-            ? ""
-            : ". If its clients log in, name its secret with --secret-file; with ha.tls=true, name --tls-ca, --tls-certificate and --tls-key"
-    }
+    private let firstAdvice: String
+    private var advice: String { hasAnswered ? "" : firstAdvice }
 
-    init(peer: HostPort, report: @escaping @Sendable (Event) -> Bool) {
+    init(peer: HostPort, firstAdvice: String, report: @escaping @Sendable (Event) -> Bool) {
         self.peer = peer
+        self.firstAdvice = firstAdvice
         self.report = report
     }
 

@@ -60,6 +60,8 @@ package struct BackupRequest: Equatable, Sendable {
         case databaseStatus = 6
         /// Whether the server has begun with CREATE DATABASE allowed. Members of 0.4.0 refuse it.
         case installation = 7
+        /// The connection becomes the link of a standby. Members of 0.4.0 refuse it.
+        case standby = 8
     }
     package var kind: Kind
     /// Whether the member may compress content.

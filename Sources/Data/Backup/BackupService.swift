@@ -49,6 +49,9 @@ public final class BackupService: Sendable {
         }
     }
 
+    /// Takes a new link. Returns what is called with each frame, and with nil at the end. Both run on an event loop.
+    package typealias StandbyAcceptor = @Sendable (StandbyChannel) throws(GraphError) -> @Sendable ([UInt8]?) -> Void
+
     /// The databases of a server that may have several.
     package struct Databases: Sendable {
         let list: @Sendable () -> [ServedDatabase]
@@ -59,6 +62,8 @@ public final class BackupService: Sendable {
         let member: @Sendable (DatabaseID) -> Member
         /// Whether CREATE DATABASE is allowed without a setting.
         package var hasBegunWithDatabases: @Sendable () -> Bool = { false }
+        /// nil where no standby is served.
+        package var acceptStandby: StandbyAcceptor?
 
         /// All are called on a thread of the service.
         package init(
@@ -79,6 +84,7 @@ public final class BackupService: Sendable {
         case last(BackupAnswer)
         case copy(CopyStream)
         case elsewhere(MemberID)
+        case standby(StandbyAcceptor)
     }
 
     let options: Options
@@ -211,6 +217,11 @@ public final class BackupService: Sendable {
             case .installation:
                 let hasBegun = databases.withLock { $0 }?.hasBegunWithDatabases() ?? false
                 return .last(.installation(hasBegunWithDatabases: hasBegun))
+            case .standby:
+                guard let accept = try offered.acceptStandby else {
+                    throw GraphError(.unavailable, "this server serves no standby")
+                }
+                return .standby(accept)
             case .databaseStatus, .full, .incremental, .resumed:
                 let holder = mayPassOn && request.database != .default ? try offered.holder(request.database) : nil
                 if let holder { return .elsewhere(holder) }

@@ -58,6 +58,7 @@ final class BackupSession: ChannelInboundHandler, RemovableChannelHandler {
                     self.watch(context)
                     self.produce(context)
                 case .success(.elsewhere(let holder)): self.passOn(frame, to: holder, context)
+                case .success(.standby(let accept)): self.becomeLink(accept, context)
                 case .failure: context.close(promise: nil)
                 }
             }
@@ -98,6 +99,17 @@ final class BackupSession: ChannelInboundHandler, RemovableChannelHandler {
                 self.writeLast(CopyStream.frame(.refusal(refusal)), context)
             }
         }
+    }
+
+    private func becomeLink(_ accept: BackupService.StandbyAcceptor, _ context: ChannelHandlerContext) {
+        let receive: @Sendable ([UInt8]?) -> Void
+        do throws(GraphError) { receive = try accept(StandbyChannel(context.channel)) } catch {
+            return writeLast(CopyStream.frame(.refusal(error)), context)
+        }
+        do { try context.pipeline.syncOperations.addHandler(StandbyChannelHandler(receive)) } catch {
+            return receive(nil)
+        }
+        context.pipeline.syncOperations.removeHandler(self, promise: nil)
     }
 
     private func select(_ frame: [UInt8], _ context: ChannelHandlerContext) {

@@ -48,6 +48,7 @@ import Testing
             BackupRequest(kind: .resumed, clusterName: "a", storeID: .none),
             BackupRequest(kind: .databases, clusterName: "", storeID: .none),
             BackupRequest(kind: .databaseStatus, clusterName: "", storeID: .none),
+            BackupRequest(kind: .standby, clusterName: "", storeID: .none),
         ] {
             #expect(try BackupRequest(decoding: request.encode()) == request)
         }

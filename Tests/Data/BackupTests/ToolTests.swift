@@ -43,6 +43,7 @@ import Transport
             case .status, .databaseStatus: frame(BackupAnswer.status(status).encode())
             case .databases: frame(BackupAnswer.databases([]).encode())
             case .installation: frame(BackupAnswer.installation(hasBegunWithDatabases: false).encode())
+            case .standby: []
             case .full, .incremental, .resumed:
                 frame(BackupAnswer.header(header).encode())
                     + frame(BackupAnswer.chunk(file: 0, offset: 0, bytes: part[...]).encode())
