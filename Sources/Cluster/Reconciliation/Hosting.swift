@@ -11,6 +11,7 @@ internal import Storage
 /// | any other | is closed |
 ///
 /// A database that is allocated to other members is opened only if it has files here, and closed once its engine has left.
+/// A standby opens every database that is online, and none before that.
 struct Hosting {
     private let brokenRules: Set<BrokenRule>
     private var copies: [DatabaseID: HeldCopy] = [:]
@@ -53,6 +54,7 @@ struct Hosting {
     /// Whether this server is to have a database open.
     static func holds(_ entry: DatabaseEntry, _ state: SiteState) -> Bool {
         guard entry.isRunning else { return false }
+        if state.isStandby { return entry.state == .online }
         guard let cluster = state.cluster, let allocation = entry.allocation else { return true }
         return allocation.contains(cluster.ownID) || state.files[entry.id]?.hasOnlyKeptStores == false
     }
@@ -118,7 +120,7 @@ struct Hosting {
     private func planOpening(_ entry: DatabaseEntry, _ state: SiteState, _ plan: inout ReconcilerPlan) {
         // A member that has not joined yet opens all its stores, so that the others do not meet it without them.
         let canWait = entry.state == .online && state.cluster?.joinedSince != nil
-        let willHaveFiles = entry.state == .creating || !state.isAlone
+        let willHaveFiles = entry.state == .creating || !state.isAlone || state.isStandby
         if state.files[entry.id] == nil, willHaveFiles {
             plan.add(.claim(entry.identity), for: entry.id, isEssential: true, canWait: canWait)
         }

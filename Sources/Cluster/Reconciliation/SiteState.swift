@@ -27,6 +27,8 @@ package struct SiteState {
     package var mayChangeFiles: Bool = true
     /// Whether a change of the catalog that is sent here can commit now.
     package var mayChangeCatalog: Bool = true
+    /// Whether the catalog is a primary's. Such a server creates no database, and copies those that are online.
+    package var isStandby: Bool = false
     /// nil for a server that stands alone.
     package var cluster: ClusterState?
 

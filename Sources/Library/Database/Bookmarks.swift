@@ -26,6 +26,8 @@ package struct Bookmark: Sendable {
 
     var namesOtherDatabases: Bool { !ofOthers.isEmpty }
 
+    var createdDatabases: [DatabaseID] { ofOthers.keys.filter { $0 >= .firstCreated } }
+
     /// So that a bookmark does not grow with each database that there has been.
     func without(_ isGone: (DatabaseID) -> Bool) -> Bookmark {
         var rest = self

@@ -37,7 +37,7 @@ extension Database: ChangeSource {
     private func lags(behind position: ChangePosition) throws(GraphError) -> Bool {
         let store = try pipeline.readableStore()
         try store.requireOwn(position)
-        return store.applied.transactionID < position.transactionID && status.mode == .ha
+        return store.applied.transactionID < position.transactionID && (standby != nil || status.mode == .ha)
     }
 
     /// Returns once a later transaction than this one is readable here, at the latest after `limit`.

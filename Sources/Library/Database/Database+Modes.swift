@@ -5,8 +5,10 @@ internal import Synchronization
 
 // Read-only mode and drains.
 extension Database {
-    /// By this server's setting, by the mode of its cluster, or by its own access.
-    package var isReadOnly: Bool { sharedOptions.all.isReadOnly || isClusterReadOnly || isAccessReadOnly }
+    /// By this server's setting, by the mode of its cluster, by its own access, or as a standby.
+    package var isReadOnly: Bool {
+        sharedOptions.all.isReadOnly || isClusterReadOnly || isAccessReadOnly || standby != nil
+    }
 
     private var isClusterReadOnly: Bool { clusterMember?.isReadOnly ?? false }
 

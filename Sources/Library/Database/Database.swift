@@ -95,6 +95,7 @@ public final class Database: Sendable {
     /// The same pipeline, by its kind.
     package let clusterMember: ClusterMember?
     let single: SingleDatabase?
+    let standby: StandbyDatabase?
     private let common: Common
     public let engine: QueryEngine
     package let roles: RoleFeed
@@ -151,6 +152,7 @@ public final class Database: Sendable {
         self.context = context
         clusterMember = pipeline as? ClusterMember ?? (pipeline as? any MemberDecorator)?.member
         single = pipeline as? SingleDatabase
+        standby = pipeline as? StandbyDatabase
         memory = context.memory.used(by: identity.id)
         graphs = GraphKeeper(of: clusterMember, memory, DatabaseWorkers(pool: context.workers, database: identity.id))
         var engineOptions = QueryEngine.Options()
@@ -160,7 +162,7 @@ public final class Database: Sendable {
         engineOptions.planCacheByteCountMaximum = min(
             engineOptions.planCacheByteCountMaximum, context.memory.limit / 16)
         engine = QueryEngine(engineOptions, beside: otherEngine)
-        roles = clusterMember?.roles ?? RoleFeed(.master)
+        roles = clusterMember?.roles ?? RoleFeed(standby == nil ? .master : .slave)
         imposeLimits()
         context.databases.add(self)
     }

@@ -15,6 +15,10 @@ extension DatabaseStatus {
             code: "read_only_setting", summary: "read_only is set", description: "this server has read_only=true",
             nextStep: "set read_only=false, and send the server HUP or restart it")
 
+        static let standby: Self = Self(
+            code: "standby", summary: "this is a standby", description: "this server is a standby, and takes no writes",
+            nextStep: "write to its primary. If that is lost: martlet cluster promote")
+
         static let storeFailed = Self(
             code: "store_failed", summary: "the store has failed", description: "the store cannot be written",
             nextStep: "read the server's log, and follow docs/operating/repair.md")

@@ -145,6 +145,8 @@ public struct DatabaseStatus: Sendable, Equatable {
     package var obstacle: Obstacle?
     /// By the cluster's mode, or by this server's setting.
     package var isReadOnly = false
+    /// Whether its master is in another installation, whose log it follows.
+    package var isStandby: Bool = false
     /// Whether it is out of touch with a master that has its quorum, or far behind that.
     package var isCutOff = false
     package var isFarBehind = false
@@ -158,7 +160,7 @@ public struct DatabaseStatus: Sendable, Equatable {
     package var diskWait: Milliseconds = 0
 
     /// ``role``, but pending for a member that serves no reads or hears no master.
-    package var servingRole: Role { isReadable && (role != .slave || masterID != nil) ? role : .pending }
+    package var servingRole: Role { isReadable && (role != .slave || masterID != nil || isStandby) ? role : .pending }
 
     public init(mode: Mode, role: Role) {
         self.mode = mode

@@ -74,6 +74,15 @@ import Testing
         #expect(try Site().pass([Self.entry(state)]) { $0.files[Self.id] = files } == expected)
     }
 
+    @Test(arguments: [DatabaseEntry.State.creating, .online, .stopped, .dropped, .destroyed])
+    func aStandbyOpensOnlyWhatIsOnlineAndCommitsNothing(state: DatabaseEntry.State) throws {
+        let actions = try Site().pass([Self.entry(state)], isAlone: true) { site in
+            site.isStandby = true
+            site.mayChangeCatalog = false
+        }
+        #expect(actions == (state == .online ? ["claim", "open", "start", "offer"] : []))
+    }
+
     @Test(arguments: [DatabaseEntry.State.creating, .online, .stopped, .dropped, .destroyed], [false, true])
     func anotherDatabasesStoreIsSetAsideOnlyByACurrentCatalog(state: DatabaseEntry.State, isCurrent: Bool) throws {
         let actions = try Site().pass([Self.entry(state)]) { site in

@@ -37,6 +37,16 @@ extension DatabaseRegistry {
 
     // MARK: Bookmarks
 
+    /// Whether a name means the database that it does for the holder of a bookmark. Only at a standby it may not.
+    package func hasCatalog(asOf bookmark: Bookmark) -> Bool {
+        !isStandby || ofStandby?.hasCatalog(asOf: bookmark) != false
+    }
+
+    /// Returns once it does. Throws `.bookmarkTimeout`.
+    package func untilCatalog(asOf bookmark: Bookmark) async throws(GraphError) {
+        if isStandby { try await ofStandby?.untilCatalog(asOf: bookmark) }
+    }
+
     /// Whether they have the changes that the holder of a bookmark has seen.
     package func hasAccounts(asOf bookmark: Bookmark) -> Bool {
         guard !bookmark.isEmpty, mayLag, let newest = try? newestAccounts() else { return true }

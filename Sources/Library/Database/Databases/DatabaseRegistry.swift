@@ -30,6 +30,7 @@ package final class DatabaseRegistry: Sendable {
     /// Spares a server with one database all work for several.
     private let hasHadSeveral: Atomic<Bool> = Atomic(false)
     private let isInCluster: Atomic<Bool> = Atomic(false)
+    private let followsPrimary: Atomic<Bool> = Atomic(false)
     private let currentFeed: BriefMutex<AccountFeed?> = BriefMutex(nil)
     private let currentAccessPolicy: BriefMutex<AccessPolicy> = BriefMutex(AccessPolicy())
 
@@ -58,11 +59,14 @@ package final class DatabaseRegistry: Sendable {
         set {
             currentDatabases.withLock { $0 = newValue }
             isInCluster.store(newValue is MemberDatabases, ordering: .relaxed)
+            followsPrimary.store(newValue is StandbyDatabases, ordering: .relaxed)
         }
     }
 
     /// Whether others may know of commits that this server has not applied.
-    var mayLag: Bool { isInCluster.load(ordering: .relaxed) }
+    var mayLag: Bool { isInCluster.load(ordering: .relaxed) || isStandby }
+
+    package var isStandby: Bool { followsPrimary.load(ordering: .relaxed) }
 
     /// nil unless this is a member whose clients log in.
     var accountFeed: AccountFeed? {
@@ -76,6 +80,8 @@ package final class DatabaseRegistry: Sendable {
     }
 
     package var ofMember: MemberDatabases? { ofServer as? MemberDatabases }
+
+    package var ofStandby: StandbyDatabases? { ofServer as? StandbyDatabases }
 
     /// See ``ServerDatabases/masterless``.
     package var masterless: [String] { ofServer?.masterless ?? [] }
@@ -173,12 +179,12 @@ package final class DatabaseRegistry: Sendable {
         return ofDefault
     }
 
-    /// A member may have a default store that has handed over, and no copy of `system` yet. Then it knows neither users nor
+    /// A member or a standby may have a default store that has handed over, and no copy of `system` yet. Then it knows neither users nor
     /// databases, and must not say that there are none.
     private func requireAdministration(in home: Database) throws(GraphError) {
-        guard home.clusterMember != nil, Catalog(of: try home.pipeline.readableStore()).role == .handedOver else {
-            return
-        }
+        guard home.clusterMember != nil || home.standby != nil,
+            Catalog(of: try home.pipeline.readableStore()).role == .handedOver
+        else { return }
         throw GraphError(.unavailable, "this member has no copy of the database system yet: try again")
     }
 

@@ -226,6 +226,7 @@ struct ReadyTransaction {
 extension Database {
     /// What every write is refused with; nil where they are not.
     public var refusalToWrite: GraphError? {
+        if let standby { return standby.refusal }
         guard sharedOptions.all.isReadOnly else { return refusalOfCluster ?? refusalOfAccess }
         return GraphError(.readOnly, "this database is read-only (read_only=true): nothing can be changed in it")
     }

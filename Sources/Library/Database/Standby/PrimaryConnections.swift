@@ -1,0 +1,166 @@
+internal import FileSystem
+package import GraphModel
+internal import Standby
+internal import Synchronization
+
+/// A standby's connection to one member of its primary.
+package protocol LinkConnection: Sendable {
+    func send(_ payload: [UInt8])
+    /// Blocks until a frame has come.
+    func nextPayload() throws(GraphError) -> [UInt8]
+    /// Also ends a wait for a frame.
+    func close()
+}
+
+/// One copy of a store from a member of the primary.
+package protocol StoreTransfer: Sendable {
+    /// Blocks. Returns the last transaction of the copy.
+    func run(progress: (_ byteCount: UInt64, _ totalByteCount: UInt64) -> Void) throws(GraphError) -> TransactionID
+    /// From any thread.
+    func cancel()
+}
+
+/// How a standby reaches its primary.
+package protocol PrimaryDialer: Sendable {
+    /// Blocks.
+    func connect(to address: String) throws(GraphError) -> any LinkConnection
+    /// It goes on with what an earlier transfer has left in the directory.
+    func transfer(_ database: DatabaseID, from address: String, into directory: String) -> any StoreTransfer
+}
+
+/// The threads of a standby that wait for the network: one for each member of the primary, and one for each copy. All that they
+/// get goes into one queue, for the thread that follows.
+final class PrimaryConnections: Sendable {
+    enum Event: Sendable {
+        case connected(source: Int, any LinkConnection)
+        case received(SourceMessage, source: Int, at: Instant)
+        case disconnected(source: Int, reason: String)
+        case copyEnded(DatabaseID, Result<TransactionID, GraphError>)
+    }
+
+    private struct Queue {
+        var events: [Event] = []
+        var isClosed: Bool = false
+    }
+
+    /// Beyond it the sockets are not read. The window of each link bounds the bytes of entries.
+    private static let eventCountMaximum: Int = 10_000
+    private static let firstPauseNanoseconds: UInt64 = 100_000_000
+    private static let pauseNanosecondsMaximum: UInt64 = 1_000_000_000
+    private static let progressInterval: Milliseconds = 5000
+
+    private let addresses: [String]
+    private let dialer: any PrimaryDialer
+    private let queue: Monitor<Queue> = Monitor(Queue())
+    private let connections: Mutex<[Int: any LinkConnection]> = Mutex([:])
+    private let copies: Mutex<[DatabaseID: (transfer: any StoreTransfer, thread: DedicatedThread)]> = Mutex([:])
+
+    init(to addresses: [String], _ dialer: any PrimaryDialer) {
+        self.addresses = addresses
+        self.dialer = dialer
+    }
+
+    /// Nobody waits for these threads. They touch no file, and one may be in a call to a primary that is gone.
+    func start() {
+        for source in addresses.indices {
+            _ = DedicatedThread(name: "martlet-link") { [self] in keepConnection(to: source) }
+        }
+    }
+
+    /// What has happened, as soon as anything has, or at the deadline. nil after ``stopEvents()``.
+    func events(until deadline: Instant) -> [Event]? {
+        _ = queue.wait(untilNanoseconds: deadline.nanoseconds) { $0.events.isEmpty && !$0.isClosed ? nil : true }
+        defer { queue.signal() }
+        return queue.withLock { $0.isClosed ? nil : exchange(&$0.events, with: []) }
+    }
+
+    func stopEvents() { queue.change { $0 = Queue(isClosed: true) } }
+
+    /// Call it after ``stopEvents()``. Returns when no copy writes any more.
+    func close() {
+        for connection in connections.withLock({ $0.values }) { connection.close() }
+        for database in copies.withLock({ $0.keys }) { endCopy(of: database) }
+    }
+
+    /// Returns false once nobody takes events any more.
+    @discardableResult
+    private func post(_ event: Event, mayWait: Bool = true) -> Bool {
+        defer { queue.signal() }
+        let isTaken = queue.wait { queue -> Bool? in
+            if queue.isClosed { return false }
+            guard !mayWait || queue.events.count < Self.eventCountMaximum else { return nil }
+            queue.events.append(event)
+            return true
+        }
+        return isTaken == true
+    }
+
+    // MARK: Links
+
+    private func keepConnection(to source: Int) {
+        var pause = Self.firstPauseNanoseconds
+        while true {
+            do throws(GraphError) {
+                return try read(source) { pause = Self.firstPauseNanoseconds }
+            } catch {
+                guard post(.disconnected(source: source, reason: error.message)) else { return }
+            }
+            let isClosed = queue.wait(untilNanoseconds: monotonicNanoseconds() + pause) { $0.isClosed ? true : nil }
+            if isClosed == true { return }
+            pause = min(2 * pause, Self.pauseNanosecondsMaximum)
+        }
+    }
+
+    /// Returns when the standby closes.
+    private func read(_ source: Int, onMessage: () -> Void) throws(GraphError) {
+        let connection = try dialer.connect(to: addresses[source])
+        defer { connection.close() }
+        connections.withLock { $0[source] = connection }
+        guard post(.connected(source: source, connection)) else { return }
+        while true {
+            let payload = try connection.nextPayload()
+            let message: SourceMessage
+            do throws(MalformedBytes) { message = try SourceMessage(decoding: payload) } catch {
+                throw GraphError(.network, "what it sends cannot be read: \(error)")
+            }
+            onMessage()
+            // Even once nobody takes it, the connection stays open for the standby's last message.
+            post(.received(message, source: source, at: .now))
+        }
+    }
+
+    // MARK: Copies
+
+    func beginCopy(
+        of database: DatabaseID, from source: Int, into directory: String, among incoming: IncomingCopies,
+        note: @escaping @Sendable (String) -> Void
+    ) {
+        endCopy(of: database)
+        let transfer = dialer.transfer(database, from: addresses[source], into: directory)
+        note("copies its store from \(addresses[source])")
+        let thread = DedicatedThread(name: "martlet-copy") { [self] in
+            lowerThreadPriority()
+            var outcome: Result<TransactionID, GraphError> = .failure(.serverIsStopping)
+            var notedAt = Instant.now
+            incoming.make(into: database) {
+                outcome = Result { () throws(GraphError) in
+                    try transfer.run { byteCount, totalByteCount in
+                        guard Instant.now >= notedAt + Self.progressInterval else { return }
+                        notedAt = .now
+                        note("has copied \(byteCount >> 20) of \(totalByteCount >> 20) MiB")
+                    }
+                }
+            }
+            // The thread that takes events may be waiting for this one.
+            post(.copyEnded(database, outcome), mayWait: false)
+        }
+        copies.withLock { $0[database] = (transfer, thread) }
+    }
+
+    /// Returns when the database's files are left alone.
+    func endCopy(of database: DatabaseID) {
+        guard let copy = copies.withLock({ $0.removeValue(forKey: database) }) else { return }
+        copy.transfer.cancel()
+        copy.thread.join()
+    }
+}

@@ -1,0 +1,199 @@
+internal import FileSystem
+package import GraphModel
+internal import Replication
+package import Standby
+package import Storage
+internal import Synchronization
+
+/// All databases of a standby, and the thread that has them follow the primary.
+package final class StandbyDatabases: ServerDatabases {
+    /// What a server brings to it.
+    package struct Setup: Sendable {
+        package let name: String
+        package let primary: PrimaryReference
+        package let dialer: any PrimaryDialer
+        package let record: SideFile
+        /// See ``Follower/Options/mayFollowLogins``.
+        package var mayFollowLogins: Bool = true
+        /// Is called when the server is to open its stores again, as a primary.
+        package var onPromotion: @Sendable () -> Void = {}
+
+        package init(name: String, of primary: PrimaryReference, _ dialer: any PrimaryDialer, _ record: SideFile) {
+            self.name = name
+            self.primary = primary
+            self.dialer = dialer
+            self.record = record
+        }
+    }
+
+    private struct Findings {
+        var status: FollowerStatus = FollowerStatus()
+        var report: DatabaseReport = DatabaseReport()
+        var open: Set<DatabaseID> = []
+        /// The databases are open and closed as this says, which is the catalog as of `catalogTransaction`.
+        var catalog: Catalog = Catalog()
+        var catalogTransaction: TransactionID = .zero
+    }
+
+    private static let lookInterval: Duration = .milliseconds(20)
+
+    package let directories: DatabaseDirectories
+    package let hosting: DatabaseHosting
+    private let setup: Setup
+    private let defaultDatabase: Database
+    private let connections: PrimaryConnections
+    private let loop: FollowerLoop
+    private let thread: Mutex<DedicatedThread?> = Mutex(nil)
+    private let findings: BriefMutex<Findings> = BriefMutex(Findings())
+
+    private var registry: DatabaseRegistry { defaultDatabase.context.databases }
+
+    /// Opens the stores that are there, and begins to follow. After a throw nothing is left open.
+    package init(
+        beside defaultDatabase: Database, _ home: StandbyDatabase, _ setup: Setup, _ directories: DatabaseDirectories,
+        _ hosting: DatabaseHosting
+    ) throws(GraphError) {
+        self.defaultDatabase = defaultDatabase
+        self.setup = setup
+        self.directories = directories
+        self.hosting = hosting
+        var options = Follower.Options(
+            name: setup.name, addresses: setup.primary.addresses,
+            protocolVersion: UInt16(ReplicationMessage.protocolVersion))
+        options.mayFollowLogins = setup.mayFollowLogins
+        let site = try StandbySite(beside: defaultDatabase, home, of: setup.primary, directories, hosting)
+        connections = PrimaryConnections(to: setup.primary.addresses, setup.dialer)
+        loop = FollowerLoop(options, site, connections, setup.record, directories, hosting)
+        loop.publish = { [weak self] status, report, open in
+            guard let self else { return }
+            // Only the calling thread changes `system`.
+            let current = Findings(
+                status: status, report: report, open: open, catalog: registry.catalog,
+                catalogTransaction: status.databases[.system]?.applied ?? .zero)
+            findings.withLock { $0 = current }
+            if let profile = status.primary { setup.primary.note(boltAddress: profile.boltAddress) }
+        }
+        registry.ofServer = self
+        loop.begin()
+        connections.start()
+        thread.withLock { $0 = DedicatedThread(name: "martlet-standby") { [loop] in loop.run() } }
+    }
+
+    package func close() {
+        stopFollowing(forGood: false)
+        loop.closeDatabases()
+        registry.ofServer = nil
+    }
+
+    /// Returns when all that has been appended is applied.
+    private func stopFollowing(forGood: Bool) {
+        thread.withLock { thread in
+            guard let running = thread.take() else { return }
+            connections.stopEvents()
+            running.join()
+            if forGood { loop.leave() }
+            connections.close()
+        }
+    }
+
+    // MARK: Status
+
+    package var name: String { setup.name }
+
+    package var status: FollowerStatus { findings.withLock { $0.status } }
+
+    package var report: DatabaseReport { findings.withLock { $0.report } }
+
+    /// The masters of a standby's databases are at its primary.
+    package var masterless: [String] { [] }
+
+    package func isOpen(_ id: DatabaseID) -> Bool { findings.withLock { $0.open.contains(id) } }
+
+    package func complete(_ status: inout DatabaseStatus, of id: DatabaseID) {
+        guard id == .default else { return }
+        let findings = findings.withLock { $0 }
+        var report = findings.report
+        let others = findings.status.databases.filter { $0.key != .default }.sorted { $0.key < $1.key }
+        report.problems += others.compactMap { _, database in
+            database.problem.map { "\(database.name) does not follow: \($0)" }
+        }
+        report.complete(&status)
+    }
+
+    package func firstUnusedID(from lowest: DatabaseID) -> DatabaseID { lowest }
+
+    /// No transaction commits here.
+    package func settle(_ entries: [DatabaseEntry]) {}
+
+    // MARK: Bookmarks
+
+    /// Whether the users and the databases are those that the holder of a bookmark has seen. No command waits for a standby, so
+    /// a client may name a database before the standby has heard of it.
+    func hasCatalog(asOf bookmark: Bookmark) -> Bool {
+        let (catalog, transaction) = findings.withLock { ($0.catalog, $0.catalogTransaction) }
+        let knowsAll = bookmark.createdDatabases.allSatisfy { $0 < catalog.nextID && catalog[$0]?.state != .creating }
+        return knowsAll && bookmark[.system] ?? .zero <= transaction
+    }
+
+    /// Returns once they are. Throws `.bookmarkTimeout`.
+    func untilCatalog(asOf bookmark: Bookmark) async throws(GraphError) {
+        let timeout = defaultDatabase.options.bookmarkTimeout
+        let deadline = Instant.now + timeout
+        while !hasCatalog(asOf: bookmark) {
+            guard Instant.now < deadline, !Task.isCancelled else {
+                throw GraphError(
+                    .bookmarkTimeout,
+                    "the databases and users of the bookmark did not reach this standby within \(timeout): try again or ask its primary"
+                )
+            }
+            try? await Task.sleep(for: Self.lookInterval)
+        }
+    }
+
+    // MARK: Promotion
+
+    /// How far a database had come when the standby was promoted.
+    package struct Reached: Sendable {
+        package let name: String
+        /// nil if it has no store.
+        package let transaction: TransactionID?
+        /// When the primary ordered that, in ms since 1970.
+        package let orderedAt: Int64?
+        /// What the primary was last known to have beyond it.
+        package let missingCount: UInt64
+    }
+
+    /// Makes this server a primary of its own, which leaves the former one as it is.
+    ///
+    /// The record on the disk decides: after a crash before it the server is a standby, and after it a primary.
+    package func detach() async throws(GraphError) -> [Reached] {
+        try await onOwnThread { [self] in Result { () throws(GraphError) in try detachBlocking() } }.get()
+    }
+
+    private func detachBlocking() throws(GraphError) -> [Reached] {
+        do throws(GraphError) { _ = try registry.accounts() } catch {
+            throw GraphError(
+                .invalidRequest, "this standby is not promoted, because it has no whole copy yet: \(error.message)")
+        }
+        guard defaultDatabase.status.isReadable else {
+            throw GraphError(
+                .invalidRequest, "this standby is not promoted, because it cannot read its default database")
+        }
+        try setup.record.change { $0.isPromoted = true }
+        stopFollowing(forGood: true)
+        let known = status.databases
+        let reached = registry.all.map { database in
+            let store = try? database.pipeline.readableStore()
+            return Reached(
+                name: database.name, transaction: store?.applied.transactionID,
+                orderedAt: store.map(\.appliedWallClockMilliseconds).flatMap { $0 > 0 ? $0 : nil },
+                missingCount: known[database.id]?.lagTransactions ?? 0)
+        }
+        for database in reached {
+            let end = database.transaction.map { "ends with \($0)" } ?? "has no store"
+            hosting.note(.warning, "\(database.name): \(end) at the promotion")
+        }
+        setup.onPromotion()
+        return reached
+    }
+}
