@@ -18,15 +18,23 @@ extension RESTService {
             head, connection, options.logRequest == nil ? nil : options.logsAgents ? .combined : .common)
         metrics.inFlight.add()
         defer { metrics.inFlight.subtract() }
-        let (admitted, isWork) = admit(find(head))
+        let isStandby = self.database.context.databases.isStandby
+        let (admitted, isWork) = admit(
+            isStandby ? await find(head, asOf: EarlyBookmarks.inHeader(of: head)) : find(head))
         if isWork { underWay.begin() }
         // Not before the client has taken the answer: a stop would cut it off.
         defer { if isWork { underWay.end() } }
-        let (found, origin) = await identify(head, admitted, connection, isSecure: isSecure)
+        var (found, origin) = await identify(head, admitted, connection, isSecure: isSecure)
         defer { origin.permit?.release() }
         var incoming = Incoming(body: RequestBody(in: self.database.context.memory))
         if case .success(let found) = found, found.takesBody {
             incoming = try await read(head, connection, maximum: bodyByteCountMaximum(found))
+        }
+        if isStandby, case .success(let first) = found, case .failure = first.database,
+            let bookmark = EarlyBookmarks.inBody(incoming.body.bytes)
+        {
+            origin.permit?.release()
+            (found, origin) = await identify(head, await find(head, asOf: bookmark), connection, isSecure: isSecure)
         }
         let result: Result<Answer, GraphError> =
             if let preflight = sharing.preflight(head) { .success(preflight) } else {
@@ -97,6 +105,14 @@ extension RESTService {
                 resource: resource, target: target, parameters: parameters, route: route,
                 takesBody: route != nil && (head.method == .post || head.method == .put), database: database)
         }
+    }
+
+    /// At a standby, the database may be one that only the bookmark tells of yet.
+    private func find(_ head: HTTPRequest, asOf bookmark: Bookmark) async -> Result<Found, GraphError> {
+        do throws(GraphError) { try await database.context.databases.untilCatalog(asOf: bookmark) } catch {
+            return .failure(error)
+        }
+        return find(head)
     }
 
     /// Finds out who sends a request. Who may not send it gets neither an answer nor to send its body.

@@ -52,6 +52,8 @@ public final class RESTService: Sendable {
         package var changeCoordinator: CoordinatorChange?
         /// nil for a server that stands alone.
         package var relays: Relays?
+        /// Knows the standbys that follow this server.
+        package var standbys: StandbyService?
         /// What is closed to some, whatever the users may do.
         package var rules: [AccessRule] = []
         package var audit: AuditLog?
@@ -178,11 +180,11 @@ public final class RESTService: Sendable {
         StatusRoutes(
             database: database, control: control, isDraining: isDraining, isStarting: options.isStarting,
             asksForLogin: options.authenticator != nil, installation: options.installation, progress: progress,
-            claims: claims
+            claims: claims, standbys: options.standbys
         ).add(to: &table)
         let page = MetricsPage(
             database: database, openTransactions: openTransactions, isDraining: isDraining,
-            resourceUsage: options.resourceUsage, certificateEnds: options.certificateEnds)
+            resourceUsage: options.resourceUsage, certificateEnds: options.certificateEnds, standbys: options.standbys)
         let requests = MetricsBox()
         let metricsPage = Handler.own { _ in
             Answer(.ok, .prometheus, .bytes(Array(page.text(requests.metrics).utf8)))
@@ -193,6 +195,7 @@ public final class RESTService: Sendable {
         beans.offerToQueries()
         CoordinatorRoutes(change: options.changeCoordinator).add(to: &table)
         ModeRoutes(database: database).add(to: &table)
+        StandbyRoutes(database: database, service: options.standbys).add(to: &table)
         UserRoutes(database: database).add(to: &table)
         LoginRoutes(
             providers: options.authenticator?.providers ?? Providers(), isRequired: options.authenticator != nil

@@ -63,7 +63,8 @@ package enum ClusterTool {
             member(views.first?.status, "mode") == .string("SINGLE")
             ? ["\(views[0].usesHTTPS ? "https" : "http")://\(views[0].httpAddress)/: this server is not in a cluster"]
             : [table(views), coordinatorTable(views) ?? ""]
-        return (tables + [problems.joined(separator: "\n")]).filter { !$0.isEmpty }.joined(separator: "\n\n")
+        return (tables + StandbyTool.tables(views) + [problems.joined(separator: "\n")]).filter { !$0.isEmpty }.joined(
+            separator: "\n\n")
     }
 
     /// The table for people.

@@ -16,17 +16,20 @@ package struct ClusterVerdict {
 
     package init(_ views: [ClusterTool.MemberView]) { self.views = views }
 
-    /// Writes commit, every member and coordinator does its part, and no maintenance is left.
-    package var isWell: Bool { takesWrites && findings.isEmpty }
+    /// Writes commit, every member and coordinator does its part, and no maintenance is left. A standby has to
+    /// serve reads instead of writes.
+    package var isWell: Bool { (takesWrites || isServingStandby) && findings.isEmpty }
 
     /// The verdict, the tables, the findings, and the next step.
     package var text: String {
         let warnings = (memberWarnings + ClusterTool.failedConstraints(views)).map { "warning: \($0)" }
-        let nextStep = (takesWrites ? nil : stop.nextStep) ?? findings.lazy.compactMap(\.nextStep).first
+        let nextStep =
+            (takesWrites || isServingStandby ? nil : stop.nextStep) ?? findings.lazy.compactMap(\.nextStep).first
         let parts = [
             [writes, reads],
             isSingle ? [] : memberLines,
             ClusterTool.coordinatorTable(views).map { [$0] } ?? [],
+            StandbyTool.tables(views),
             (findings.map(\.text) + warnings).map(Self.wrapped),
             nextStep.map { [Self.wrapped("next: \($0)")] } ?? [],
         ]
@@ -36,6 +39,10 @@ package struct ClusterVerdict {
     // MARK: The verdict
 
     private var isSingle: Bool { views.first?.string("mode") == "SINGLE" }
+
+    private var isServingStandby: Bool {
+        views.first.map { $0["standby"] ?? .null != .null && $0.flag("readable") == true } ?? false
+    }
 
     private var master: View? { ClusterTool.master(views) }
 

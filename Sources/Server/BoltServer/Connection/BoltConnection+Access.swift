@@ -177,7 +177,7 @@ extension BoltSession.Action {
     }
 
     /// nil for an action that belongs to work that has begun, or to none.
-    fileprivate var beginning: (impersonated: String?, bookmark: Bookmark, isTransaction: Bool)? {
+    var beginning: (impersonated: String?, bookmark: Bookmark, isTransaction: Bool)? {
         switch self {
         case .route(let request): (request.impersonated, request.bookmark, false)
         case .begin(let request): (request.impersonated, request.bookmark, true)

@@ -246,8 +246,9 @@ final class BoltConnection: @unchecked Sendable {
     }
 
     /// How the action ended; nil for one that is told of later, or needs no end.
-    private func perform(_ action: BoltSession.Action) -> BoltSession.Ending? {
-        renewsLogin(before: action) ? nil : performWithLogin(action)
+    func perform(_ action: BoltSession.Action) -> BoltSession.Ending? {
+        if CatalogWait(of: self).begin(before: action) { return nil }
+        return renewsLogin(before: action) ? nil : performWithLogin(action)
     }
 
     func performWithLogin(_ action: BoltSession.Action) -> BoltSession.Ending? {

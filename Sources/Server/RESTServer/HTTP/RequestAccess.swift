@@ -101,8 +101,7 @@ struct RequestAccess: Sendable {
 
     /// What the headers name. The route reports those that cannot be read.
     private static func bookmark(in head: HTTPRequest, for database: Database) -> Bookmark {
-        var bookmark =
-            head.headerFields[.bookmarks] == nil ? Bookmark() : (try? LaterHeaders(head))?.bookmark ?? Bookmark()
+        var bookmark = EarlyBookmarks.inHeader(of: head)
         if let number = head.headerFields[.highAvailabilityTransaction].flatMap({ UInt64($0) }) {
             bookmark.include(TransactionID(number), of: database.id)
         }

@@ -3,6 +3,7 @@ internal import FileSystem
 internal import GraphModel
 internal import HTTPServer
 internal import QueryEngine
+internal import Standby
 internal import Storage
 internal import Transport
 
@@ -13,6 +14,7 @@ struct MetricsPage: Sendable {
     let isDraining: @Sendable () -> Bool
     let resourceUsage: @Sendable () -> ResourceUsage?
     let certificateEnds: @Sendable () -> [String: CertificateEnds]
+    let standbys: StandbyService?
 
     func text(_ requests: RequestMetrics) -> String {
         var page = Page()
@@ -20,11 +22,34 @@ struct MetricsPage: Sendable {
         page.line("martlet_build_info", "version=\"\(martletVersion)\",commit=\"\(martletCommit ?? "")\"", 1)
         databaseMetrics(&page)
         metricsByDatabase(&page)
+        standbyMetrics(&page)
         requestMetrics(requests, &page)
         boltMetrics(database.context.bolt, &page)
         certificateMetrics(&page)
         if let usage = resourceUsage() { processMetrics(usage, &page) }
         return page.text
+    }
+
+    /// A standby tells of itself, and a primary of each of its standbys.
+    private func standbyMetrics(_ page: inout Page) {
+        let databases = database.context.databases
+        var lags = (standbys?.standbys(of: databases) ?? []).map { standby in
+            (
+                labels: "standby=\"\(standby.name)\",side=\"primary\"", transactions: standby.lagTransactions,
+                time: standby.lag
+            )
+        }
+        if let own = StandbyFields.Own(databases) {
+            lags.append(("standby=\"\(own.name)\",side=\"standby\"", own.status.lagTransactions, own.lag))
+        }
+        page.head(
+            "martlet_standby_lag_transactions", "gauge", "Transactions of all databases that a standby is known to lack"
+        )
+        for lag in lags { page.line("martlet_standby_lag_transactions", lag.labels, lag.transactions) }
+        page.head("martlet_standby_lag_seconds", "gauge", "How old a commit of the primary may be that a standby lacks")
+        for lag in lags {
+            page.text += "martlet_standby_lag_seconds{\(lag.labels)} \(Double(lag.time.rawValue) / 1000)\n"
+        }
     }
 
     private func certificateMetrics(_ page: inout Page) {

@@ -308,6 +308,11 @@ enum APIOperations {
             "Makes the whole cluster refuse writes, or take them again", body: "ReadOnlyMode", .empty()),
         "POST /db/manage/server/ha/hold-drain": APIOperation(
             "Keeps a member drained through its restarts, or no longer", body: "HeldDrain", .empty()),
+        "POST /db/manage/server/ha/promote": APIOperation(
+            "Makes a standby a primary of its own, and says how far its databases had come", body: "Promotion",
+            .json("Object")),
+        "POST /db/manage/server/ha/forget-standby": APIOperation(
+            "Has this server keep no more log for a standby", body: "ForgottenStandby", .json("Object")),
         "POST /db/manage/server/ha/claim": APIOperation(
             "Keeps other rolling restarts away from this member for some seconds", body: "Claim", .empty(),
             .json("Object", 409)),

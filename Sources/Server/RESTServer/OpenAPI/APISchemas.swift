@@ -230,6 +230,8 @@ enum APISchemas {
             "HeldDrain",
             #"{"type": "object", "required": ["id", "held"], "properties": {"id": {"type": "integer", "minimum": 0}, "held": {"type": "boolean"}}}"#
         ),
+        ("Promotion", #"{"type": "object", "required": ["detach"], "properties": {"detach": {"const": true}}}"#),
+        ("ForgottenStandby", #"{"type": "object", "required": ["name"], "properties": {"name": {"type": "string"}}}"#),
         (
             "Claim",
             #"{"type": "object", "required": ["token", "description", "seconds"], "properties": {"token": {"type": "string", "maxLength": 64}, "description": {"type": "string", "maxLength": 256}, "seconds": {"type": "integer", "minimum": 0, "maximum": 3600}}}"#

@@ -58,6 +58,7 @@ struct QueryRequest {
                 }
             }
         }
+        try await database.context.databases.untilCatalog(asOf: bookmark)
         options.origin = try await access.origin(options.origin, asOf: bookmark, call.connection)
         if let impersonated { options.origin = try access.origin(options.origin, impersonating: impersonated) }
         if !text.isEmpty { statements = [StatementInput(text, parameters, includesStatistics: includesCounters)] }

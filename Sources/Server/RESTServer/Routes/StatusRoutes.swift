@@ -15,6 +15,7 @@ struct StatusRoutes: Sendable {
     let installation: String?
     let progress: StartupProgress
     let claims: ClaimRoutes
+    let standbys: StandbyService?
 
     func add(to table: inout RouteTable) {
         table.add("/hastatus", isStatus: true, [(.get, .anyUser, .own(everything))])
@@ -157,7 +158,9 @@ struct StatusRoutes: Sendable {
             masterless: database.context.databases.masterless,
             accessWarning: database.context.databases.accessWarning,
             ageOfUsers: database.context.databases.ageOfAccounts, installation: installation,
-            hasCaughtUp: progress.hasCaughtUp, claimant: claims.holder)
+            hasCaughtUp: progress.hasCaughtUp, claimant: claims.holder,
+            standby: StandbyFields.Own(database.context.databases),
+            standbys: standbys?.standbys(of: database.context.databases) ?? [])
         json.object(report, StatusFields.all)
         return Answer(.ok, .json, .bytes(json.bytes))
     }
@@ -173,7 +176,8 @@ struct StatusRoutes: Sendable {
     private func health(_ call: Call) -> Answer {
         let (status, readiness) = current
         let isDraining = status.isDraining || isDraining()
-        let isBroken = status.isFenced || status.mode == .single && (!status.isReadable || isStarting())
+        let dependsOnOthers = status.mode == .ha || status.isStandby
+        let isBroken = status.isFenced || !dependsOnOthers && (!status.isReadable || isStarting())
         var json = JSONWriter(.manual)
         json.beginObject()
         json.key("status")

@@ -24,7 +24,7 @@ package struct Readiness: Sendable, Equatable {
         isWritable = isMaster || isConnected && status.role == .slave && status.obstacle == nil
         // Reads are highly available: a member without a master, even one that has just lost its own mastership, goes
         // on serving them. A server that stands alone is nobody's slave.
-        isSlave = isReadable && !status.isWritableMaster && status.mode == .ha
+        isSlave = isReadable && !status.isWritableMaster && (status.mode == .ha || status.isStandby)
         word = isServing && status.isWritableMaster ? "master" : (isReadable ? "slave" : "UNKNOWN")
     }
 }

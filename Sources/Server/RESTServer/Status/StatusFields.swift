@@ -19,6 +19,8 @@ enum StatusFields {
         let installation: String?
         let hasCaughtUp: Bool
         let claimant: String?
+        let standby: StandbyFields.Own?
+        let standbys: [StandbyService.Standby]
     }
 
     typealias Position = LogPosition
@@ -47,7 +49,9 @@ enum StatusFields {
         ) { $0.hasCaughtUp },
         .flag("writable", "Whether it serves, and a write sent to it now can commit") { $0.readiness.isWritable },
         .object("obstacle", "Why a write sent to it now does not commit", obstacle) { $0.status.obstacle },
-        .flag("read_only", "Whether the cluster is in read-only mode, or this server has `read_only=true`") {
+        .flag(
+            "read_only", "Whether the cluster is in read-only mode, or this server has `read_only=true` or is a standby"
+        ) {
             $0.status.isReadOnly
         },
         .flag("draining", "Whether it is about to stop and wants no new requests") {
@@ -118,6 +122,10 @@ enum StatusFields {
             "Constraints of its databases that are [not in force](../operating/repair.md#a-constraint-is-not-in-force)",
             failedConstraint
         ) { $0.failedConstraints },
+        .object("standby", "At a [standby](../operating/standby.md): how it follows its primary", StandbyFields.own) {
+            $0.standby
+        },
+        .list("standbys", "The standbys that follow this server, or have", StandbyFields.ofPrimary) { $0.standbys },
     ]
 
     static let masterlessDatabase: [JSONField<String>] = [.text("name", "Its name") { $0 }]

@@ -29,6 +29,8 @@ public struct Configuration: Sendable {
     var readOnlyDatabases: ReadOnlyDatabases = ReadOnlyDatabases()
     /// The budget of the server that hands this configuration to a ``DatabaseFactory``.
     var memory: MemoryBudget?
+    /// What that server keeps for its standbys.
+    var logHolds: LogHolds?
     private(set) var initialPassword: Neo4jEnvironment.InitialPassword?
     private var isReadingTuning = false
     /// While `coord.cfg` is read.

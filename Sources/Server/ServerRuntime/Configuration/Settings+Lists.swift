@@ -63,5 +63,5 @@ extension Settings {
             secretFile.key,
             securityRules.key, auditLog.key, auditLogLength.key, auditLogCount.key, auditedData.key,
             requiresHTTPS.key, clientAuthority.key, providers.key,
-        ] + LDAPSettings.all
+        ] + LDAPSettings.all + ofStandbys
 }

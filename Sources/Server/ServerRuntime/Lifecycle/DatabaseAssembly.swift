@@ -19,6 +19,8 @@ public struct DatabaseAssembly: Sendable {
     var changeCoordinator: CoordinatorChange?
     /// What the other databases of a member take part with, and what ends the process.
     var cluster: (group: MemberGroup, onFailure: @Sendable (GraphError) -> Void)?
+    /// What the databases of a standby follow their primary with.
+    var standby: (home: StandbyDatabase, setup: StandbyDatabases.Setup)?
     var relays: Relays?
     /// Whether the coordinator in this process takes part in its group; true without one.
     var coordinatorCounts: @Sendable () -> Bool = { true }
@@ -54,6 +56,8 @@ public typealias DatabaseFactory =
 public enum DatabaseFactories {
     /// The one that `org.neo4j.server.database.mode` names.
     public static let configured: DatabaseFactory = { configuration, logger throws(GraphError) in
+        if let record = try configuration.standbyRecord() { return try await standby(record, configuration, logger) }
+        if let warning = configuration.warningOfPromotion { logger.warning(warning) }
         switch configuration.value(Settings.mode) {
         case .single: return try await single(configuration, logger)
         case .ha:
@@ -103,6 +107,7 @@ extension Store.Options {
         checkpointByteCount = min(
             Int(clamping: configuration.value(Settings.checkpointThreshold)), configuration.memoryBudget / 8)
         memory = configuration.memory
+        logHolds = configuration.logHolds
         checkpointInterval = configuration.value(Settings.checkpointInterval)
         createsReferenceNode = configuration.value(Settings.referenceNode) == .true
         defersReferenceNode = configuration.value(Settings.referenceNode) == .auto

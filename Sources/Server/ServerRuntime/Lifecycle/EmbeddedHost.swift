@@ -72,6 +72,7 @@ package final class EmbeddedHost: Sendable {
             throw GraphError(
                 .configuration, "an embedded database cannot join a cluster: run `martlet server`, and connect to it")
         }
+        if configuration.value(Settings.standbyOf) != nil { try configuration.requireNoStandby() }
         return configuration
     }
 

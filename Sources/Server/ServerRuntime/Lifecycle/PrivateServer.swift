@@ -3,6 +3,7 @@ internal import Database
 internal import FileSystem
 package import GraphModel
 internal import QueryEngine
+internal import Standby
 internal import Storage
 
 /// A store that only this process reaches, over Bolt but without a port.
@@ -47,8 +48,13 @@ extension Configuration {
         "/" + absolutePath(path).split(separator: "/").filter { $0 != "." }.joined(separator: "/")
     }
 
-    /// Throws `.configuration` for the store of a member.
+    /// Throws `.configuration` for the store of a member or a standby.
     static func requireNoMember(at directory: String) throws(GraphError) {
+        if try SideFile.read(beside: directory)?.isPromoted == false {
+            throw GraphError(
+                .configuration,
+                "\(directory) belongs to a standby, which could not follow after a change: open it read-only")
+        }
         guard POSIXFileSystem().exists(directory + ".member") else { return }
         throw GraphError(
             .configuration, "\(directory) belongs to a cluster, which would not learn of changes: open it read-only")

@@ -120,15 +120,17 @@ extension Server {
     }
 
     private var namesOfThisServer: [String] {
-        var buffer = [CChar](repeating: 0, count: 256)
-        var names: [String] = []
-        if gethostname(&buffer, buffer.count - 1) == 0 {
-            names.append(String(decoding: buffer.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self))
-        }
+        var names = [machineName].compactMap(\.self)
         let host = configuration.value(Settings.webAddress)
         if !["0.0.0.0", "::"].contains(host) { names.append(host) }
         return names
     }
+}
+
+var machineName: String? {
+    var buffer = [CChar](repeating: 0, count: 256)
+    guard gethostname(&buffer, buffer.count - 1) == 0 else { return nil }
+    return String(decoding: buffer.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
 }
 
 extension Configuration {

@@ -8,6 +8,7 @@ extension Server {
     private enum Event: Sendable {
         case stopRequested
         case serving
+        case promoted
         case failed(GraphError)
     }
 
@@ -39,17 +40,32 @@ extension Server {
         let openFileLimit = raiseOpenFileLimit()
         let manager = ServiceManager(processEnvironment())
         logger.info("Martlet \(martletBuild)")
-        try await start()
+        var embedding = Embedding()
+        embedding.restart = { sender.yield(.promoted) }
+        var isFirst = true
+        while try await run(embedding, events, sender, manager, openFileLimit: openFileLimit, isFirst: isFirst) {
+            isFirst = false
+            logger.info("starts again, as a primary")
+        }
+    }
+
+    /// From a start to a stop. Returns whether the server is to start again.
+    private func run(
+        _ embedding: Embedding, _ events: AsyncStream<Event>, _ sender: AsyncStream<Event>.Continuation,
+        _ manager: ServiceManager, openFileLimit: Int, isFirst: Bool
+    ) async throws(GraphError) -> Bool {
+        try await start(embedding)
+        if !isFirst { takeChangedSettings() }
         // A member serves once others run, too, and the manager may be about to start those.
         manager.tell("READY=1", "STATUS=started, does not serve yet")
-        manager.showLife()
+        if isFirst { manager.showLife() }
         endProcessAfterStall()
         logger.info("open files and connections", metadata: ["limit": "\(openFileLimit)"])
         let descriptors = DescriptorGuard(ports: [httpPort, securePort, boltPort], limit: openFileLimit, logger)
         let starter = Task {
             do throws(GraphError) {
                 try await self.untilServing()
-                sender.yield(.serving)
+                if !Task.isCancelled { sender.yield(.serving) }
             } catch {
                 sender.yield(.failed(error))
             }
@@ -59,6 +75,7 @@ extension Server {
             if let error = await self.untilFailure() { sender.yield(.failed(error)) }
         }
         var failure: GraphError?
+        var startsAgain = false
         loop: for await event in events {
             switch event {
             case .serving:
@@ -71,6 +88,11 @@ extension Server {
                 StandardStream.output.writeLine(readyLine)
                 manager.tell("STATUS=\(readyLine)")
             case .stopRequested: break loop
+            case .promoted:
+                // A request that was repeated may have left a second such event.
+                guard database?.context.databases.ofStandby != nil else { continue }
+                startsAgain = true
+                break loop
             case .failed(let error):
                 failure = error
                 break loop
@@ -78,11 +100,12 @@ extension Server {
         }
         starter.cancel()
         guardian.cancel()
-        manager.tellStopping(limit: configuration.stopTimeMaximum)
+        if !startsAgain { manager.tellStopping(limit: configuration.stopTimeMaximum) }
         // It holds the listeners, too: they could not close.
         descriptors.close()
         await stop()
         if let failure { throw failure }
+        return startsAgain
     }
 
     /// Only for a process that is nothing but this server. An orderly stop would wait for the disk.

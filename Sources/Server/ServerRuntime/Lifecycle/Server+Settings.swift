@@ -47,6 +47,15 @@ extension Server {
         }
     }
 
+    /// For a second start in one process, which begins with the settings of the first.
+    func takeChangedSettings() {
+        latestConfiguration.withLock { latest in
+            if !latest.changed.changes(since: configuration).isEmpty {
+                take(latest.changed, insteadOf: configuration, from: nil)
+            }
+        }
+    }
+
     private func take(_ configuration: Configuration, insteadOf earlier: Configuration, from client: QueryOrigin?) {
         let changeable = Set(Settings.changeable.map(\.name))
         let options = Database.Options(configuration)

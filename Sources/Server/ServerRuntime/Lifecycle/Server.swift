@@ -8,7 +8,8 @@ public import GraphModel
 internal import Synchronization
 internal import Transport
 
-/// One server process: a database, and the front ends over it. Started once, stopped once.
+/// One server process: a database, and the front ends over it. Started once and stopped once, but a standby starts
+/// again when it is promoted.
 public final class Server: Sendable {
     /// As it was at the start.
     let configuration: Configuration
@@ -26,6 +27,7 @@ public final class Server: Sendable {
         let isDatabaseBorrowed: Bool
         /// Has the other databases.
         let others: (any ServerDatabases)?
+        let standbys: StandbyService
         let authenticator: Authenticator?
         let http: RESTService
         let resources: ResourceWatch
@@ -59,8 +61,10 @@ public final class Server: Sendable {
     // MARK: Starting
 
     /// Opens the database and listens. After a throw nothing is left open. The error names the key that has to change.
-    public func start() async throws(GraphError) {
-        try await open(Embedding())
+    public func start() async throws(GraphError) { try await start(Embedding()) }
+
+    func start(_ embedding: Embedding) async throws(GraphError) {
+        try await open(embedding)
         try await listen(joins: true)
     }
 
@@ -72,6 +76,8 @@ public final class Server: Sendable {
         package var database: Database?
         /// Whether the program closes that one, and has given it its memory budget.
         var isDatabaseBorrowed: Bool = false
+        /// Has the server stopped and started again. Only a process that is nothing but this server can, and be a standby.
+        var restart: (@Sendable () -> Void)?
 
         package init() {}
     }
@@ -86,8 +92,14 @@ public final class Server: Sendable {
         if let risk = configuration.image?.risk(toStoreAt: configuration.path(Settings.location)) {
             logger.warning("\(risk)")
         }
+        if embedding.restart == nil { try configuration.requireNoStandby() }
         if embedding.database == nil { try await restoreAtFirstStart() }
-        let several = try SeveralDatabases(configuration, opensStore: embedding.database == nil, logger)
+        let standbys = StandbyService(
+            beside: configuration.path(Settings.location), keeping: configuration.value(Settings.standbyKeepSize)
+        ) { [logger] in logger.note($0, $1) }
+        var forStores = configuration
+        forStores.logHolds = standbys.holds
+        let several = try SeveralDatabases(forStores, opensStore: embedding.database == nil, logger)
         let spill = embedding.isDatabaseBorrowed ? nil : try configuration.openSpillDirectory()
         if !embedding.isDatabaseBorrowed { MemorySetup(configuration: configuration, logger: logger).run() }
         let requestLog = try openRequestLog()
@@ -96,15 +108,15 @@ public final class Server: Sendable {
             requestLog?.close()
             throw error
         }
-        let assembly: DatabaseAssembly
+        var assembly: DatabaseAssembly
         let memory = embedding.database?.context.memory ?? MemoryBudget(limit: configuration.memoryBudget)
-        var withMemory = configuration
-        withMemory.memory = memory
-        do throws(GraphError) { assembly = try await factory(withMemory, logger) } catch {
+        forStores.memory = memory
+        do throws(GraphError) { assembly = try await factory(forStores, logger) } catch {
             security.close()
             requestLog?.close()
             throw error
         }
+        if let restart = embedding.restart { assembly.standby?.setup.onPromotion = restart }
         let database = makeDatabase(assembly, embedding, security, memory)
         if !embedding.isDatabaseBorrowed {
             database.context.serve(
@@ -113,7 +125,7 @@ public final class Server: Sendable {
         }
         SlowQueryLog.attach(to: database, configuration, logger)
         let others: (any ServerDatabases)?
-        do throws(GraphError) { others = try several.open(beside: database, assembly) } catch {
+        do throws(GraphError) { others = try several.open(beside: database, assembly, standbys) } catch {
             await attempt("stopping", assembly.beforeListenerCloses)
             if !embedding.isDatabaseBorrowed { await database.close() }
             await attempt("stopping", assembly.afterClose)
@@ -127,14 +139,15 @@ public final class Server: Sendable {
         var options = httpOptions(assembly, security, authenticator, resources, requestLog)
         options.isStarting = security.isStarting(database)
         options.routes = embedding.routes
+        options.standbys = standbys
         let http = RESTService(
             database, options: options,
             control: assembly.control, logger: logger)
         parts.withLock {
             $0 = Parts(
                 assembly: assembly, security: security, database: database,
-                isDatabaseBorrowed: embedding.isDatabaseBorrowed, others: others, authenticator: authenticator,
-                http: http,
+                isDatabaseBorrowed: embedding.isDatabaseBorrowed, others: others, standbys: standbys,
+                authenticator: authenticator, http: http,
                 resources: resources,
                 changes: ChangeLogKeeper(assembly.pipeline, logger), requestLog: requestLog)
         }
@@ -284,7 +297,8 @@ public final class Server: Sendable {
         let databases = parts.database.context.databases
         await databases.ofMember?.untilStarted()
         while databases.awaitsAccounts, !Task.isCancelled { try? await Task.sleep(nanoseconds: 10_000_000) }
-        if configuration.value(Settings.authEnabled) { try await makeFirstUser(parts) }
+        // A standby has the users of its primary.
+        if configuration.value(Settings.authEnabled), databases.ofStandby == nil { try await makeFirstUser(parts) }
         if let warning = databases.accessWarning { logger.warning("\(warning)") }
         let settings = AutoIndexSettings(configuration)
         if settings.isEmpty || parts.database.isReadOnly { return }
@@ -353,6 +367,7 @@ public final class Server: Sendable {
         await taken.http.stop(limit: limit)
         await boltStops
         await taken.agentCheck?.close()
+        taken.standbys.close()
         taken.others?.close()
         if !taken.isDatabaseBorrowed { await taken.database.close() }
         taken.changes.close()

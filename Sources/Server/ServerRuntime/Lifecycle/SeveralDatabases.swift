@@ -30,7 +30,11 @@ struct SeveralDatabases {
     }
 
     /// Opens the other databases. Returns nil for a cluster that a program has put together by itself.
-    func open(beside database: Database, _ assembly: DatabaseAssembly) throws(GraphError) -> (any ServerDatabases)? {
+    ///
+    /// - Parameter standbys: serves the standbys of this server from now on.
+    func open(beside database: Database, _ assembly: DatabaseAssembly, _ standbys: StandbyService) throws(GraphError)
+        -> (any ServerDatabases)?
+    {
         let registry = database.context.databases
         var others: (any ServerDatabases)?
         var isBornAlone = false
@@ -48,6 +52,9 @@ struct SeveralDatabases {
             others = try MemberDatabases(
                 beside: database, in: cluster.group, directories(beside: database, isReadOnly: false), hosting,
                 onFailure: cluster.onFailure)
+        } else if let (home, setup) = assembly.standby {
+            others = try StandbyDatabases(
+                beside: database, home, setup, directories(beside: database, isReadOnly: false), hosting)
         } else if !assembly.isClustered {
             let store = try database.pipeline.readableStore()
             if isNew {
@@ -60,7 +67,14 @@ struct SeveralDatabases {
         }
         registry.policy = policy
         var offered = Self.forBackups(registry)
-        offered.hasBegunWithDatabases = { [isBornAlone] in isBornAlone || registry.ofMember?.allowsCommands == true }
+        offered.hasBegunWithDatabases = { [isBornAlone] in
+            isBornAlone || registry.ofMember?.allowsCommands == true
+                || registry.ofStandby?.status.primary?.allowsDatabases == true
+        }
+        standbys.serve(
+            database, asksForLogin: configuration.value(Settings.authEnabled),
+            allowsDatabases: offered.hasBegunWithDatabases)
+        offered.acceptStandby = { channel throws(GraphError) in try standbys.accept(channel) }
         assembly.offerForBackups(offered)
         return others
     }
@@ -114,6 +128,9 @@ struct SeveralDatabases {
             else { return nil }
             return registry.holder(of: entry.name)
         } member: { id in
+            if registry.ofStandby != nil, let followed = registry.all.first(where: { $0.id == id }) {
+                return BackupService.Member(followed.pipeline.status)
+            }
             guard let member = registry.ofMember else { return BackupService.Member(role: .master) }
             return member.status(of: id).map { BackupService.Member($0) } ?? BackupService.Member(role: .pending)
         } list: {

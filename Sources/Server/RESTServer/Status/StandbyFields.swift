@@ -1,0 +1,62 @@
+internal import Database
+internal import FileSystem
+internal import GraphModel
+internal import Standby
+
+/// What `/hastatus` says at a standby, and of its standbys at a primary.
+enum StandbyFields {
+    /// A standby at one moment.
+    struct Own: Sendable {
+        let name: String
+        let status: FollowerStatus
+        let now: Instant = Instant(nanoseconds: monotonicNanoseconds())
+
+        init?(_ databases: DatabaseRegistry) {
+            guard let standby = databases.ofStandby else { return nil }
+            name = standby.name
+            status = standby.status
+        }
+
+        var lag: Milliseconds { status.lag(at: now) }
+    }
+
+    private typealias Followed = (database: FollowerStatus.Database, now: Instant)
+
+    private static let meaningOfLag: String = "How old a commit of the primary may be that it lacks"
+
+    static let own: [JSONField<Own>] = [
+        .text("name", "What its primary calls it") { $0.name },
+        .number("lag_tx", "Transactions of all databases that it knows of and lacks") { $0.status.lagTransactions },
+        .number("lag_ms", meaningOfLag + ", in any database") { $0.lag.rawValue },
+        .list("primary", "The members in `ha.standby_of`", source) { $0.status.sources },
+        .list("databases", "Those that are online at the primary", followed) { own in
+            own.status.databases.sorted { $0.key < $1.key }.map { ($0.value, own.now) }
+        },
+    ]
+
+    static let ofPrimary: [JSONField<StandbyService.Standby>] = [
+        .text("name", "Its `ha.standby_name`") { $0.name },
+        .number("lag_tx", "Transactions that it has not reported, of the databases that this server holds") {
+            $0.lagTransactions
+        },
+        .number("lag_ms", meaningOfLag) { $0.lag.rawValue },
+        .number("silence_ms", "Time since its last report") { $0.silence.rawValue },
+    ]
+
+    private static let source: [JSONField<FollowerStatus.Source>] = [
+        .text("address", "That of its backup service") { $0.address },
+        .text("problem", "Why it cannot be followed; null while it can") { $0.problem },
+    ]
+
+    private static let followed: [JSONField<Followed>] = [
+        .text("name", "The name of the database") { $0.database.name },
+        .text("state", "`following`, `copying` or `waiting`") { $0.database.state.rawValue },
+        .text("source", "The member from which it comes") { $0.database.source },
+        .number("applied_tx", "Its last transaction here; null while it has no store") {
+            $0.database.applied?.rawValue
+        },
+        .number("lag_tx", "Transactions that it knows of and lacks") { $0.database.lagTransactions },
+        .number("lag_ms", meaningOfLag) { $0.database.lag.value(at: $0.now).rawValue },
+        .text("problem", "Why it does not keep up") { $0.database.problem },
+    ]
+}
