@@ -109,7 +109,7 @@ def everything() -> list[Stage]:
         suite("manual"),
         suite("access", "-k", "not test_described"),
         *map(suite, ["logins", "neo4j_5", "monitoring", "matrix", "kubernetes", "algorithms", "shell", "drivers"]),
-        *map(suite, ["library", "tooling"]),
+        *map(suite, ["standby", "library", "tooling"]),
         swift("exit", "--filter", EXIT_TEST),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
@@ -126,6 +126,7 @@ def soak() -> list[Stage]:
     groups = [
         suite("matrix", MARTLET_POINTS="all"),
         suite("answers", "--in-mode"),
+        suite("standby", "-k", "test_faults", MARTLET_ROUNDS="100", MARTLET_SEED="2"),
         suite("package"),
         suite("containers"),
         suite("kubernetes", "chart"),
