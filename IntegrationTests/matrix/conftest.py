@@ -49,6 +49,12 @@ def cluster(tmp_path_factory):
 
 
 @pytest.fixture(scope="session")
+def standby(tmp_path_factory, cluster):
+    with deployments.standby(tmp_path_factory.mktemp("standby"), cluster) as deployment:
+        yield deployment
+
+
+@pytest.fixture(scope="session")
 def embedded(tmp_path_factory):
     with deployments.embedded(tmp_path_factory.mktemp("embedded")) as deployment:
         yield deployment
@@ -56,7 +62,13 @@ def embedded(tmp_path_factory):
 
 @pytest.fixture
 def handle(request, point):
-    kind = "embedded" if point.interface == "embedded" else "alone" if point.server == "alone" else "cluster"
+    kind = (
+        "embedded"
+        if point.interface == "embedded"
+        else "cluster"
+        if point.server in ["master", "slave"]
+        else point.server
+    )
     handle = Handle(point, request.getfixturevalue(kind), request.node.get_closest_marker("promise").kwargs["needs"])
     yield handle
     handle.close()

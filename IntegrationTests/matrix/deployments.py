@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 import martlet
 from harness import PROGRAM, Connection, Instance, Members, basic, free_ports, until
+from harness.standbys import Standby
 from interfaces import BoltClient
 
 PASSWORD = "matrix password"
@@ -83,7 +84,19 @@ class Deployment:
 
 
 class Cluster(Deployment):
+    # Its standby and the address of that, once a test has needed one.
+    follower = None
+    standby = None
+
+    def until_users_are_at(self, address):
+        operator = self.operator(address, "system")
+        operator.bookmarks = self.operator(self.addresses[0], "system").bookmarks
+        operator.run("SHOW CURRENT USER")
+
     def place(self, point):
+        if point.server == "standby":
+            database = {"default": "neo4j", "created": CREATED, "elsewhere": PLACED[0]}[point.database]
+            return Place(database, self.standby, self.addresses[0])
         if point.database == "elsewhere":
             entry = self._member("neo4j", point.server)
             database = next(name for name in PLACED if not self._says(entry, name, "available"))
@@ -122,10 +135,22 @@ def cluster(directory):
         audit_logs = [member.store + ".audit.jsonl" for member in members]
         with contextlib.closing(Cluster([Address.of(member) for member in members], audit_logs)) as deployment:
             deployment.secret_file = members.secret
+            deployment.members = members
             placed = [f"CREATE DATABASE {name} TOPOLOGY 1 PRIMARY" for name in PLACED]
             deployment.administer(f"CREATE DATABASE {CREATED}", *placed)
             yield deployment
         assert all(member.process.poll() is None for member in members), [member.log() for member in members]
+
+
+@contextlib.contextmanager
+def standby(directory, cluster):
+    with Standby(cluster.members, str(directory), SETTINGS) as server:
+        server.until_following("neo4j", CREATED, *PLACED)
+        cluster.standby = Address.of(server)
+        cluster.follower = server
+        cluster.audit_logs.append(Path(server.store + ".audit.jsonl"))
+        yield cluster
+    assert server.process.returncode == 0, server.log()
 
 
 @contextlib.contextmanager

@@ -24,13 +24,15 @@ HIDDEN = "UNWIND [-1, -2, -3] AS k CREATE (:Item:Secret {k: k, v: k})"
 HIDDEN_COUNT = 3
 
 
-def promise(needs=(), without=None):
+def promise(needs=(), without=None, reads_only=False):
     """Runs a test at the points of the matrix. Its parameter `handle` is a `Handle`.
 
     needs: what a restricted user is granted for it, beside reading.
     without: values of axes at which nothing is promised, each with the reason.
+    reads_only: only `handle.operator` writes, so the promise also holds at a standby.
     """
-    return pytest.mark.promise(needs=tuple(needs), without=without or {})
+    omitted = (without or {}) | ({} if reads_only else {"standby": "takes no writes"})
+    return pytest.mark.promise(needs=tuple(needs), without=omitted)
 
 
 @contextlib.contextmanager
@@ -50,8 +52,9 @@ class Handle:
         self.is_restricted = point.user == "restricted"
         self.hidden_count = HIDDEN_COUNT if self.is_restricted else 0
         self._ends = contextlib.ExitStack()
-        # An administrator over Bolt, at the same member.
-        self.operator = deployment.operator(self.place.entry, self.database)
+        # An administrator over Bolt, at the same member; for a standby at its primary.
+        writer = self.place.peer if point.server == "standby" else self.place.entry
+        self.operator = deployment.operator(writer, self.database)
         self.operator.run(NAMES)
         self._login = deployment.admin
         if self.is_restricted:
@@ -59,9 +62,13 @@ class Handle:
             self._login = _restricted_login(deployment, self.database, needs)
         # Also the name of a restricted user's role.
         self.user = self._login[0] if self._login else ""
+        if point.server == "standby":
+            deployment.until_users_are_at(self.place.entry)
         self.client = self.another_client()
 
     def run(self, text, /, seconds=None, **parameters):
+        if self.point.server == "standby":
+            self.client.bookmarks = self.operator.bookmarks
         return self.client.run(text, parameters, seconds)
 
     def value(self, text, /, **parameters):

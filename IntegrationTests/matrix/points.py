@@ -10,7 +10,8 @@ AXES = {
     # `elsewhere`: only another member holds it than the one that the client asks.
     "database": ["default", "created", "elsewhere"],
     # The role of the asked member for that database, or for the default one if it has no copy.
-    "server": ["alone", "master", "slave"],
+    # `standby`: a server that follows the cluster. Only promises about reads run there.
+    "server": ["alone", "master", "slave", "standby"],
     # `restricted`: with only the grants that the promise names, beside data that is hidden from them.
     "user": ["admin", "restricted"],
 }
@@ -21,6 +22,7 @@ IMPOSSIBLE = [
     # A database inside Python stands alone, and its program needs no login.
     {"embedded", "master"},
     {"embedded", "slave"},
+    {"embedded", "standby"},
     {"embedded", "restricted"},
 ]
 

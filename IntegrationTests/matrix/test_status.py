@@ -36,7 +36,7 @@ def test_load_balancers_hear_the_role_for_that_database(handle):
     assert json.loads(ask(handle, "/hastatus")[1])["failed_constraints"] == []
 
 
-@promise(without={"admin": "has access to all"})
+@promise(without={"admin": "has access to all"}, reads_only=True)
 def test_a_user_is_told_only_of_the_databases_that_they_may_use(handle):
     listed = {name for [name] in handle.run("SHOW DATABASES YIELD name")}
     assert listed & {CREATED, *PLACED} == {handle.database} - {"neo4j"}
