@@ -62,6 +62,11 @@ def test_states_are_told_in_words(cluster, open_page):
                 text(status(member(1, 'master'), member(2, 'slave')), 2),
                 text(status(member(1, 'pending'), member(2, 'slave')), 2),
                 text({ mode: 'SINGLE', readable: false, members: [] }),
+                text({ mode: 'SINGLE', readable: true, members: [], standbys: [{ name: 'far', lag_tx: 2, lag_ms: 300 }] }),
+                text({
+                    mode: 'SINGLE', readable: true, members: [], problem: 'No link', obstacle: { code: 'standby' },
+                    standby: { lag_tx: 0, lag_ms: 120000 },
+                }),
             ];
         }"""
     )
@@ -71,6 +76,8 @@ def test_states_are_told_in_words(cluster, open_page):
         [],
         ["Writes wait until the members have elected a master."],
         ["This server answers no queries now."],
+        ["The standby far is behind by 2 transactions, and 300 ms at most."],
+        ["No link.", "This standby is behind by 0 transactions, and 2 min 0 s at most."],
     ]
 
 

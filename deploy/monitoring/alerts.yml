@@ -4,7 +4,7 @@ groups:
     rules:
       - alert: MartletNoMaster
         expr: >-
-          (max by (job) (martlet_writable_master) == 0 unless max by (job) (martlet_write_obstacle{code="read_only"}))
+          (max by (job) (martlet_writable_master) == 0 unless max by (job) (martlet_write_obstacle{code=~"read_only|standby"}))
           or max by (job) (up{job=~"martlet.*"}) == 0
         for: 10s
         labels: { severity: critical }
@@ -85,12 +85,21 @@ groups:
           description: "If most of them are away, a master that dies has no successor. martlet cluster status names them."
 
       - alert: MartletLagging
-        expr: martlet_lag_milliseconds > 10000
+        expr: martlet_lag_milliseconds > 10000 unless on (job, instance) martlet_write_obstacle{code="standby"}
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} is {{ $value | humanize }} ms behind the master"
           description: "Its disk or the network is too slow, or it copies a store."
+
+      - alert: MartletStandbyLags
+        # The standby needs only one member of its primary.
+        expr: min by (job, standby) (martlet_standby_lag_seconds) > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: the standby {{ $labels.standby }} is {{ $value | humanizeDuration }} behind"
+          description: "A disaster would lose so much. See When it does not follow in docs/operating/standby.md."
 
       - alert: MartletServerError
         # The second half is for counters that have just begun.

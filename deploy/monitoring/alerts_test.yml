@@ -20,6 +20,26 @@ tests:
     promql_expr_test:
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 15m, exp_samples: [] }
 
+  - name: a standby needs no master, and only one member that it reaches
+    interval: 5s
+    input_series:
+      - { series: 'up{job="martlet-far", instance="s"}', values: 1x200 }
+      - { series: 'martlet_writable_master{job="martlet-far", instance="s"}', values: 0x200 }
+      - { series: 'martlet_write_obstacle{job="martlet-far", instance="s", code="standby"}', values: 1x200 }
+      - { series: 'martlet_lag_milliseconds{job="martlet-far", instance="s"}', values: 20000x200 }
+      - { series: 'martlet_standby_lag_seconds{job="martlet", instance="a", standby="far", side="primary"}', values: 0+5x200 }
+      - { series: 'martlet_standby_lag_seconds{job="martlet", instance="b", standby="far", side="primary"}', values: 20x100 120x100 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 8m, exp_samples: [] }
+    alert_rule_test:
+      - alertname: MartletStandbyLags
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: martlet, standby: far }
+            exp_annotations:
+              summary: "martlet: the standby far is 2m 0s behind"
+              description: "A disaster would lose so much. See When it does not follow in docs/operating/standby.md."
+
   - name: the master dies, and another one takes over
     interval: 5s
     input_series:

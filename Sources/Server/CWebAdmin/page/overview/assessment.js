@@ -4,13 +4,15 @@ import { count, duration, number, since } from "../format.js";
 const words = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
 const worded = amount => words[amount] ?? String(amount);
 const gravity = { good: 0, warning: 1, bad: 2 };
+/** As for the alert. */
+const standbyLagMaximum = 60_000;
 
 /** The server's state in a few words, for the top of every view. */
 export function brief(status, problem) {
   if (problem?.code?.endsWith("CredentialsExpired")) return { level: "warning", text: "New password needed" };
   if (problem) return { level: "bad", text: problem.status ? problem.message : "No response" };
   const { level } = assess(status);
-  if (status.mode !== "HA") return { level, text: "Single server" };
+  if (status.mode !== "HA") return { level, text: status.standby ? "Standby" : "Single server" };
   return { level, text: `Member ${status.server_id} · ${status.role === "pending" ? "no master" : status.role}` };
 }
 
@@ -33,6 +35,8 @@ export function assess(status, coordinatorCount, now = Date.now()) {
   if (status.draining) note("warning", "This server is about to stop and wants no new work.");
   if (!status.readable) note("bad", "This server answers no queries now.");
   if (status.mode === "HA") noteMembers(status, coordinatorCount, now, note);
+  if (status.standby) noteLag("This standby", status.standby, note);
+  for (const standby of status.standbys ?? []) noteLag(`The standby ${standby.name}`, standby, note);
 
   notes.sort((a, b) => gravity[b.level] - gravity[a.level]);
   const level = notes[0]?.level ?? "good";
@@ -44,7 +48,13 @@ export function assess(status, coordinatorCount, now = Date.now()) {
   return { level, headline: headline(status, level), notes };
 }
 
+function noteLag(subject, { lag_tx, lag_ms }, note) {
+  const level = lag_ms > standbyLagMaximum ? "warning" : "good";
+  note(level, `${subject} is behind by ${count(lag_tx, "transaction")}, and ${duration(lag_ms)} at most.`);
+}
+
 function headline(status, level) {
+  if (status.standby) return level === "good" ? "This standby follows its primary" : "This standby needs attention";
   if (status.mode !== "HA") return level === "good" ? "All is well" : "This server needs attention";
   const master = masterOf(status);
   if (!master) return "The cluster has no master";
@@ -63,7 +73,7 @@ function masterless(status) {
 
 /** Whether something keeps writes from committing here that nobody has asked for. A quick change of master is no problem. */
 const isObstructed = status =>
-  Boolean(status.problem && status.obstacle && !status.obstacle.code.startsWith("read_only"));
+  Boolean(status.problem && status.obstacle && !status.standby && !status.obstacle.code.startsWith("read_only"));
 
 const sentence = text => `${text}.`.replace(/\.\.$/, ".");
 

@@ -110,9 +110,10 @@ export function create() {
 
 function summary(status, notes) {
   const version = `Martlet ${status.version}.`;
+  if (status.standby) return `This server is a standby: it serves reads, and its primary takes the writes. ${version}`;
   if (status.mode !== "HA") return `This server stands alone and takes reads and writes. ${version}`;
   const master = masterOf(status);
-  const well = notes.length ? "" : `All ${status.members.length} members work. `;
+  const well = notes.some(({ level }) => level !== "good") ? "" : `All ${status.members.length} members work. `;
   const own =
     master?.id === status.server_id ? "You are on its page." : `You are on the page of member ${status.server_id}.`;
   return `${well}Writes sent to any member go to the master. ${own} ${version}`;
