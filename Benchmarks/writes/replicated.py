@@ -96,6 +96,7 @@ class Martlet(Cluster):
 
     def __init__(self, stack: ExitStack, directory: str, program: str) -> None:
         members = start_cluster(stack, program, directory, {"ha.protocol_version": 5})
+        self.members = members
         self.pids = [member.process.pid for member in members]
         self.port = members[0].bolt
         self.client = TimedBolt(self.port)
