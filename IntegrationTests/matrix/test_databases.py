@@ -1,6 +1,6 @@
 """Aliases, and the recreation of a database."""
 
-from handle import HIDDEN, NAMES, WRITES, promise
+from handle import HIDDEN, NAMES, WRITES, promise, refused
 
 
 @promise(needs=WRITES)
@@ -22,3 +22,18 @@ def test_a_recreated_database_keeps_its_grants_and_denials(handle):
     client = handle.another_client()
     client.run("CREATE (:Item {k: 2})")
     assert client.run("MATCH (n:Item) RETURN n.k") == [[2]]
+
+
+@promise(needs=WRITES)
+def test_a_transaction_reads_where_it_could_not_write(handle):
+    handle.run("CREATE (:Item {k: 1})")
+    handle.deployment.administer(f"ALTER DATABASE {handle.database} SET ACCESS READ ONLY")
+    try:
+        reader = handle.begin()
+        assert reader.run("MATCH (n:Item) RETURN n.k") == [[1]]
+        reader.commit()
+        with refused("ForbiddenOnReadOnlyDatabase", "WriteOnReadOnlyAccessDatabase"):
+            handle.begin().run("CREATE (:Item {k: 2})")
+    finally:
+        handle.deployment.administer(f"ALTER DATABASE {handle.database} SET ACCESS READ WRITE")
+    assert handle.keys() == [1]

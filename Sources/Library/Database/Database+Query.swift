@@ -204,7 +204,10 @@ extension Database {
         let control = statement.control ?? makeControl(statement.request)
         let query = try engine.prepare(
             statement.text, dialect: statement.dialect, control: control, over: transaction, known: plan)
-        if query.changesGraph { try statement.requireMayWrite() }
+        if query.changesGraph {
+            try statement.requireMayWrite()
+            if transaction.locks?.isInteractive == true { try requireNotReadOnly() }
+        }
         return try runWithin(query, statement, control, consumer, in: transaction)
     }
 

@@ -360,10 +360,12 @@ extension Database {
 
     /// The same for who has nothing to wait for.
     public func beginDetachedAtOnce(requestID: RequestID? = nil) throws(GraphError) -> DetachedTransaction {
-        DetachedTransaction(self, try makeDetachedSession(requestID, nil), requestID)
+        try requireNotReadOnly()
+        return DetachedTransaction(self, try makeDetachedSession(requestID, nil), requestID)
     }
 
-    /// Begins the explicit transaction of a client whose bookmark is applied here.
+    /// Begins the explicit transaction of a client whose bookmark is applied here. It may only read, so a read-only database
+    /// refuses its writes, and not its beginning.
     package func beginInteractive(_ request: RequestOptions) throws(GraphError) -> DetachedTransaction {
         let session = try makeDetachedSession(request.requestID, request.isolation)
         let listed = list(session, origin: request.origin)
@@ -375,7 +377,6 @@ extension Database {
     private func makeDetachedSession(_ requestID: RequestID?, _ isolation: IsolationLevel?) throws(GraphError)
         -> LockSession
     {
-        try requireNotReadOnly()
         try requireNew(requestID)
         return try makeSession(.standingIn { [workers] body in workers.whileBlocked(body) }, isolation)
     }
