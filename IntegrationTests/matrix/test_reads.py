@@ -62,11 +62,12 @@ def test_a_standby_sends_writers_to_its_primary(handle):
         if handle.is_restricted
         else ["CREATE INDEX FOR (n:Item) ON (n.k)", "CREATE ROLE more", "CREATE DATABASE more"]
     )
+    code = "WriteOnReadOnlyAccessDatabase" if handle.point.interface == "bolt" else "ForbiddenOnReadOnlyDatabase"
     for text in ["CREATE (:Item {k: 1})", *commands]:
-        with refused("ForbiddenOnReadOnlyDatabase") as caught:
+        with refused(code) as caught:
             handle.run(text)
         assert "standby" in caught.value.message and "neo4j://127.0.0.1:" in caught.value.message
-    with refused("ForbiddenOnReadOnlyDatabase"):
+    with refused(code):
         handle.begin().run("CREATE (:Item {k: 1})")
     assert handle.keys() == []
 

@@ -92,9 +92,12 @@ package final class StandbyDatabase: CommitPipeline {
 
     /// What every write is refused with.
     var refusal: GraphError {
-        GraphError(
+        var refusal = GraphError(
             .readOnly, "this server is a standby, and takes no writes: send them to its primary, \(primary.description)"
         )
+        // Otherwise drivers would hide the message, and look for another writer for 30 s.
+        refusal.isOfReadOnlyAccess = true
+        return refusal
     }
 
     package func commit(_ request: CommitRequest) { request.done(.failure(refusal)) }

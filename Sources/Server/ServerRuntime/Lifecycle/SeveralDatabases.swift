@@ -53,6 +53,8 @@ struct SeveralDatabases {
                 beside: database, in: cluster.group, directories(beside: database, isReadOnly: false), hosting,
                 onFailure: cluster.onFailure)
         } else if let (home, setup) = assembly.standby {
+            // Its commands are refused as any write is, with the address of the primary.
+            policy.refusal = nil
             others = try StandbyDatabases(
                 beside: database, home, setup, directories(beside: database, isReadOnly: false), hosting)
         } else if !assembly.isClustered {
