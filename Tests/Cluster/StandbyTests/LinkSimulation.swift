@@ -36,6 +36,8 @@ final class LinkSimulation {
     }
 
     static let databases: [DatabaseID] = [.default, .system, .firstCreated, DatabaseID(3)]
+    /// About so many fit into the window of a link.
+    static let windowEntryCount = 8
     private static let tick: Milliseconds = 25
     /// One way.
     private static let delayMaximum: UInt64 = 150

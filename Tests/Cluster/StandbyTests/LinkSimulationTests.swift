@@ -40,9 +40,12 @@ import Testing
         simulation.commitsData = false
         try simulation.run(seconds: 4)
         #expect(simulation.hasCaughtUp)
-        // The first copies bring a few.
+        // The first copies bring a few. A member may also stall by chance, and what it then has under way is sent again.
+        let repeatedCountMaximum = simulation.counts["moves", default: 0] * LinkSimulation.windowEntryCount
+        #expect(repeatedCountMaximum < simulation.commitCount / 10)
         #expect(
-            (simulation.commitCount * 9 / 10...simulation.commitCount).contains(simulation.counts["entries sent"] ?? 0))
+            (simulation.commitCount * 9 / 10...simulation.commitCount + repeatedCountMaximum).contains(
+                simulation.counts["entries sent"] ?? 0))
         #expect(simulation.status.lagTransactions == 0)
         #expect(simulation.status.lag(at: simulation.now) < 300)
         #expect(simulation.status.databases.values.allSatisfy { $0.state == .following && $0.problem == nil })
