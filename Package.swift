@@ -337,7 +337,7 @@ targets += [
     tests(
         "Cluster/ReplicationTests",
         ["GraphModel", "FileSystem", "Security", "Storage", "Coordination", "Replication", "TestSupport"]),
-    tests("Cluster/StandbyTests", ["GraphModel", "FileSystem", "Storage", "Standby", "TestSupport"]),
+    tests("Cluster/StandbyTests", ["GraphModel", "FileSystem", "Storage", "Standby", "Simulation", "TestSupport"]),
     tests(
         "Cluster/SimulationTests",
         ["GraphModel", "FileSystem", "Storage", "Replication", "Simulation", "TestSupport"],

@@ -19,7 +19,7 @@ MANY_PRIVILEGES: dict[str, str] = {"MARTLET_RESTRICTED_GRAPHS": "5000", "MARTLET
 LONG_OVERLOAD: str = (
     "test_large_store or test_keys_that_a_label or test_no_size or test_privileges or passes_requests_on"
     " or test_drawn_shapes or test_crash_loops or test_overflow_disks"
-    " or test_drawn_tools or test_extreme_shapes and not hub-ulimit"
+    " or test_a_backlog or test_drawn_tools or test_extreme_shapes and not hub-ulimit"
 )
 # And these, which repeat a test of `everything` with another target or at greater length.
 LONG_BACKUPS: str = "test_a_hundred_moments and bucket"
@@ -118,7 +118,7 @@ def everything() -> list[Stage]:
 
 def soak() -> list[Stage]:
     suites = ["SimulationTests", "LongModelTests", "DifferentialTests|SnapshotRefreshTests", "BoltServerTests"]
-    suites += ["FuzzedRequestTests", "FuzzedOpenTests|ParserFuzzTests"]
+    suites += ["FuzzedRequestTests", "FuzzedOpenTests|ParserFuzzTests", "StandbyTests"]
     sanitized = "ConcurrencyTests|VectorTests/random|ParallelTests|SearchModelTests/fullText|BackgroundWorkTests"
     sanitized += "|DatabaseCommandTests"
     sanitize = f"swift test -c release --sanitize=thread --scratch-path .build-tsan --filter {sanitized}"

@@ -17,19 +17,18 @@ import Testing
                 simulation.commitsData = false
                 for _ in 0..<60 where !simulation.hasCaughtUp { try simulation.run(seconds: 1) }
             }
-            #expect(simulation.hasCaughtUp, "seed \(seed): \(simulation.status)")
-            counts.merge(simulation.counts, uniquingKeysWith: +)
+            #expect(simulation.hasCaughtUp, "seed \(seed): \(simulation.standby.status)")
+            counts.merge(simulation.standby.counts, uniquingKeysWith: +)
         }
         for event in ["crashes", "moves", "pruned", "first copies", "later copies"] {
             #expect(counts[event, default: 0] > 0, "no seed has reached \(event): \(counts)")
         }
-        #expect(counts["parted"] == nil)
     }
 
     @Test func theCheckNoticesMembersThatIgnoreTheUsers() throws {
         let simulation = try LinkSimulation(seed: 1)
         simulation.ignoresUsers = true
-        let violation = #expect(throws: LinkSimulation.Violation.self) { try simulation.run(seconds: 60) }
+        let violation = #expect(throws: Violation.self) { try simulation.run(seconds: 60) }
         #expect(violation?.description.contains("before the users") == true)
     }
 
@@ -41,13 +40,14 @@ import Testing
         try simulation.run(seconds: 4)
         #expect(simulation.hasCaughtUp)
         // The first copies bring a few. A member may also stall by chance, and what it then has under way is sent again.
-        let repeatedCountMaximum = simulation.counts["moves", default: 0] * LinkSimulation.windowEntryCount
+        let repeatedCountMaximum =
+            simulation.standby.counts["moves", default: 0] * Int(SimulatedStandby.windowByteCount / 64)
         #expect(repeatedCountMaximum < simulation.commitCount / 10)
         #expect(
             (simulation.commitCount * 9 / 10...simulation.commitCount + repeatedCountMaximum).contains(
-                simulation.counts["entries sent"] ?? 0))
-        #expect(simulation.status.lagTransactions == 0)
-        #expect(simulation.status.lag(at: simulation.now) < 300)
-        #expect(simulation.status.databases.values.allSatisfy { $0.state == .following && $0.problem == nil })
+                simulation.standby.counts["entries sent"] ?? 0))
+        #expect(simulation.standby.status.lagTransactions == 0)
+        #expect(simulation.standby.status.lag(at: simulation.standby.now) < 300)
+        #expect(simulation.standby.status.databases.values.allSatisfy { $0.state == .following && $0.problem == nil })
     }
 }

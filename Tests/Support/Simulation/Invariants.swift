@@ -34,6 +34,8 @@ struct Invariants {
         if disk { promised[node.index] = nil }
     }
 
+    func checksum(ofApplied transactionID: TransactionID) -> UInt64? { applied[transactionID.rawValue] }
+
     /// The coordinators begin anew, and count revisions again.
     mutating func forgetRegisters() { registers = [:] }
 

@@ -77,6 +77,10 @@ struct DatabaseInvariants {
         byDatabase[database]?.forget(node, disk: true)
     }
 
+    func hasSeenApplied(_ position: LogPosition) -> Bool {
+        byDatabase.values.contains { $0.checksum(ofApplied: position.transactionID) == position.checksum }
+    }
+
     mutating func forgetRegisters() { for database in byDatabase.keys { byDatabase[database]?.forgetRegisters() } }
 
     mutating func acknowledge(_ transactionID: TransactionID, by node: SimulatedNode, _ cluster: SimulatedCluster)

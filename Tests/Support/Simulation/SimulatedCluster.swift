@@ -23,6 +23,7 @@ package final class SimulatedCluster {
     var tellers: [Int: Teller] = [:]
     var operatorState = SimulatedOperator()
     var users = SimulatedUsers()
+    var observer: SimulationObserver?
     var isCalm = false
     /// The machines that a standing fault has struck. Clients keep away from them.
     var sick: Set<Int> = []
@@ -110,6 +111,7 @@ package final class SimulatedCluster {
 
     func runUntil(_ end: UInt64) {
         while violation == nil, let at = events.nextAt, at <= end, let entry = events.next() {
+            letObserverLook(until: entry.at)
             now = max(now, entry.at)
             eventCount += 1
             handle(entry.event)

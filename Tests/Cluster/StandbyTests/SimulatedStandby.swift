@@ -1,0 +1,174 @@
+import FileSystem
+import GraphModel
+import Standby
+import Storage
+import TestSupport
+
+struct Violation: Error, CustomStringConvertible {
+    let description: String
+}
+
+/// A standby and its links in one thread: the real `Follower`, `LinkSource`, messages and stores. Its disk forgets what was not
+/// synced.
+///
+/// It checks that no store goes back, and that none has parted from the primary.
+final class SimulatedStandby {
+    private struct Link {
+        var source = LinkSource()
+        var toStandby: [(due: Instant, bytes: [UInt8])] = []
+        var toSource: [(due: Instant, bytes: [UInt8])] = []
+    }
+
+    private struct Copy {
+        let store: Store
+        let source: Int
+        /// nil once it has arrived.
+        var due: Instant?
+    }
+
+    /// In ms, one way.
+    static let delayMaximum: UInt64 = 150
+    /// An entry has at least 64 bytes.
+    static let windowByteCount: UInt64 = 600
+
+    var now = Instant(nanoseconds: 1 << 40)
+    /// Is called whenever a database serves a new position.
+    var check: (DatabaseID, LogPosition) throws -> Void = { _, _ in }
+    var windowByteCount = SimulatedStandby.windowByteCount
+    private(set) var counts: [String: Int] = [:]
+    private(set) var status = FollowerStatus()
+    private(set) var stores: [DatabaseID: Store] = [:]
+
+    private let databases: [DatabaseID]
+    private let options: Follower.Options
+    private var random: SeededGenerator
+    private var follower: Follower
+    private var links: [Int: Link] = [:]
+    /// The members as they were at their last steps.
+    private var sites: [Int: ModelMember] = [:]
+    private var disk = CrashableFileSystem()
+    private var copies: [DatabaseID: Copy] = [:]
+    private var served: [DatabaseID: TransactionID] = [:]
+    private var copyCount = 0
+
+    init(of databases: [DatabaseID], memberCount: Int, seed: UInt64) {
+        self.databases = databases
+        options = Follower.Options(name: "far", addresses: (0..<memberCount).map { "member:\($0)" }, protocolVersion: 7)
+        follower = Follower(options, unproven: [])
+        random = SeededGenerator(seed: seed ^ 0x57A9_DB1)
+    }
+
+    private func later(upTo limit: UInt64) -> Instant { now + Milliseconds(.random(in: 1...limit, using: &random)) }
+
+    func isConnected(to member: Int) -> Bool { links[member] != nil }
+
+    // MARK: Faults
+
+    func disconnect(from member: Int) throws {
+        guard links.removeValue(forKey: member) != nil else { return }
+        follower.disconnected(from: member, reason: "the link is cut")
+        for (id, copy) in copies.sorted(by: { $0.key < $1.key }) where copy.source == member && copy.due != nil {
+            copies[id] = nil
+            try act { follower.failed(id, GraphError(.network, "the link is cut"), now: now, into: &$0) }
+        }
+    }
+
+    func crash() throws {
+        counts["crashes", default: 0] += 1
+        disk = disk.crashClone(using: &random)
+        for (id, store) in stores {
+            stores[id] = try Store.open(store.directory, fileSystem: disk, options: .tiny)
+            try checkStore(of: id)
+        }
+        copies = [:]
+        links = [:]
+        follower = Follower(options, unproven: [])
+    }
+
+    // MARK: Steps
+
+    /// Connects if need be. Returns the last positions that the member has been told in this step.
+    @discardableResult
+    func step(member: Int, _ site: ModelMember) throws -> [DatabaseID: TransactionID]? {
+        sites[member] = site
+        if links[member] == nil { follower.connected(to: member) }
+        var link = links[member] ?? Link()
+        link.source.windowByteCount = windowByteCount
+        link.source.batchByteCount = Int(windowByteCount / 2)
+        var reported: [DatabaseID: TransactionID]?
+        while let first = link.toSource.first, first.due <= now {
+            let news = try link.source.receive(try StandbyMessage(decoding: link.toSource.removeFirst().bytes))
+            if case .report(_, _, let positions)? = news { reported = positions }
+        }
+        for message in link.source.step(at: site) {
+            if case .entries(_, _, let records) = message { counts["entries sent", default: 0] += records.count }
+            link.toStandby.append((later(upTo: Self.delayMaximum), message.encode()))
+        }
+        links[member] = link
+        return reported
+    }
+
+    func step() throws {
+        for member in links.keys.sorted() {
+            while let first = links[member]?.toStandby.first, first.due <= now {
+                links[member]?.toStandby.removeFirst()
+                let message = try SourceMessage(decoding: first.bytes)
+                if case .refused(_, _, let refusal, _) = message { counts["\(refusal)", default: 0] += 1 }
+                try act { follower.receive(message, from: member, now: now, into: &$0) }
+            }
+        }
+        for (id, copy) in copies where copy.due.map({ $0 <= now }) == true {
+            copies[id]?.due = nil
+            follower.copied(id, upTo: copy.store.applied.transactionID)
+        }
+        var held: [DatabaseID: HeldDatabase] = [:]
+        for id in databases {
+            held[id] = HeldDatabase(name: "db\(id.rawValue)")
+            held[id]?.storeID = stores[id]?.storeID ?? .none
+            held[id]?.position = stores[id]?.applied ?? .zero
+        }
+        try act { status = follower.plan(held, now: now, wallClock: 0, into: &$0) }
+    }
+
+    private func act(_ decide: (inout [FollowerAction]) -> Void) throws {
+        var actions: [FollowerAction] = []
+        decide(&actions)
+        for action in actions { try perform(action) }
+    }
+
+    private func perform(_ action: FollowerAction) throws {
+        switch action {
+        case .send(let message, let source):
+            if case .unfollow = message { counts["moves", default: 0] += 1 }
+            let due = later(upTo: Self.delayMaximum)
+            links[source]?.toSource.append((due, message.encode()))
+        case .append(let records, let id):
+            try stores[id]?.take(records)
+            try checkStore(of: id)
+        case .copy(let id, let source): try copy(id, from: source)
+        case .install(let id, _):
+            counts[stores[id] == nil ? "first copies" : "later copies", default: 0] += 1
+            stores[id] = copies.removeValue(forKey: id)?.store
+            try checkStore(of: id)
+            try act { follower.installed(id, into: &$0) }
+        case .recordUnproven: throw Violation(description: "a member has another history: \(status)")
+        case .note: break
+        }
+    }
+
+    /// The member may have lost its store since it has offered it, or find damage in it.
+    private func copy(_ id: DatabaseID, from source: Int) throws {
+        copyCount += 1
+        guard let store = try? sites[source]?.databases[id]?.store.copy(to: "copy\(copyCount)", on: disk) else {
+            return try act { follower.failed(id, GraphError(.unavailable, "it sends no copy"), now: now, into: &$0) }
+        }
+        copies[id] = Copy(store: store, source: source, due: later(upTo: 500))
+    }
+
+    private func checkStore(of id: DatabaseID) throws {
+        guard let position = stores[id]?.applied else { throw Violation(description: "\(id) has no store") }
+        guard position.transactionID >= served[id] ?? .zero else { throw Violation(description: "\(id) has gone back") }
+        served[id] = position.transactionID
+        if position.transactionID != .zero { try check(id, position) }
+    }
+}
