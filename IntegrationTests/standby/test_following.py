@@ -4,6 +4,7 @@ import contextlib
 import glob
 import os
 import signal
+import subprocess
 
 import pytest
 from conftest import PASSWORD, QUICK, Client, Refused, command, status
@@ -159,9 +160,13 @@ def test_the_primary_keeps_log_across_its_restart_and_both_sides_show_the_lag(st
     assert "knows a standby" in command("cluster", "forget-standby", "far", server=primary, code=1)
 
 
-def test_beyond_the_bound_it_copies_again_and_serves_meanwhile(start, client):
+@pytest.mark.parametrize("has_log_disk", [False, True])
+def test_beyond_the_bound_it_copies_again_and_serves_meanwhile(start, client, tmp_path, has_log_disk):
     primary = start(settings=FORGETFUL | {"ha.standby_keep_size": "256k"})
-    standby = start(of=primary)
+    (tmp_path / "logs").mkdir()
+    standby = start(
+        of=primary, settings={"martlet.transaction_log.directory": tmp_path / "logs"} if has_log_disk else {}
+    )
     standby.cut()
     outgrow_the_log(client, primary)
     assert Client().count(standby) == 0
@@ -170,6 +175,12 @@ def test_beyond_the_bound_it_copies_again_and_serves_meanwhile(start, client):
     assert "has kept too little log" in standby.log()
     until("the former store is removed", lambda: not glob.glob(standby.store + ".discarded-*"))
     assert not glob.glob(standby.store + ".before-copy-*")
+    client.add(primary)
+    assert client.count(standby) == 121
+    standby.end(signal.SIGKILL)
+    standby.cut()
+    standby.start().ready()
+    assert client.count(standby) == 121
 
 
 def test_it_begins_from_a_backup_and_is_backed_up_itself(start, client, tmp_path):
@@ -222,3 +233,13 @@ def test_it_gets_nothing_without_the_secret_or_without_logins_of_its_own(start, 
         assert standby.connect().ask("/health")[0] == 200
         assert standby.connect().ask("/hastatus/available")[0] == 503
         assert not os.path.exists(standby.store)
+
+
+def test_certificates_do_in_place_of_a_secret(start, client, tmp_path):
+    certificate, key = tmp_path / "own.pem", tmp_path / "own.key"
+    request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=martlet -addext".split()
+    subprocess.run([*request, "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate], check=True)
+    settings = {"ha.tls": "true", "ha.tls.ca": certificate, "ha.tls.certificate": certificate, "ha.tls.key": key}
+    primary = start(settings=settings)
+    client.add(primary)
+    assert client.count(start(of=primary, settings=settings | {"ha.standby_plain_text": "false"})) == 1

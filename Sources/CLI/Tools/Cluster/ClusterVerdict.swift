@@ -29,7 +29,7 @@ package struct ClusterVerdict {
             [writes, reads],
             isSingle ? [] : memberLines,
             ClusterTool.coordinatorTable(views).map { [$0] } ?? [],
-            StandbyTool.tables(views),
+            Array(StandbyTool.tables(views).map { [$0] }.joined(separator: [""])),
             (findings.map(\.text) + warnings).map(Self.wrapped),
             nextStep.map { [Self.wrapped("next: \($0)")] } ?? [],
         ]
