@@ -13,6 +13,8 @@ final class NodeGroups {
     private var rowCount = 0
     /// The rows that have been grouped by their nodes.
     private var triedRowCount: Int = 0
+    /// The rows that count for the trial as different nodes, without having been grouped.
+    private var scannedRowCount: Int = 0
     private var hasGivenUp: Bool = false
 
     private static let nodeCountMaximum: Int = 3
@@ -36,9 +38,20 @@ final class NodeGroups {
     func isWorthwhile(for batch: Batch, _ frame: Frame) -> Bool {
         rowCount += batch.rowCount
         if hasGivenUp || rowCount < frame.batchRowCount { return false }
-        let haveRepeated = triedRowCount < Self.trialRowCount || 2 * groups.count <= triedRowCount
         let mustRepeat = slots.count == 1 && rowCount > frame.transaction.nodeIDEnd
-        return haveRepeated || mustRepeat
+        if mustRepeat { return true }
+        let seenRowCount = triedRowCount + scannedRowCount
+        guard seenRowCount < Self.trialRowCount else { return 2 * (groups.count + scannedRowCount) <= seenRowCount }
+        guard isFromScan(batch) else { return true }
+        scannedRowCount += batch.rowCount
+        return false
+    }
+
+    /// A scan gives each node once, in the order of their ids. To see that costs less than to number them.
+    private func isFromScan(_ batch: Batch) -> Bool {
+        guard slots.count == 1 else { return false }
+        let ids = batch.columns[slots[0].index].ids.prefix(batch.rowCount)
+        return ids.count > 1 && zip(ids, ids.dropFirst()).allSatisfy { $0 < $1 }
     }
 
     /// The group of each row; nil if the keys are too large. It is never worthwhile again then.
@@ -73,6 +86,7 @@ final class NodeGroups {
         if numbering.count > 0 { numbering.removeAll() }
         (groups, rowCount) = ([], 0)
         triedRowCount = 0
+        scannedRowCount = 0
         hasGivenUp = false
     }
 }
