@@ -99,6 +99,6 @@ def test_a_primary_of_the_last_release_is_named(tmp_path):
             primary.end()
             primary.program = standby.program
             primary.start().ready()
-            assert Client().count(standby) == 1
+            assert Client().count(standby.ready()) == 1
         finally:
             standby.__exit__()

@@ -99,7 +99,10 @@ def test_it_follows_a_cluster_through_failovers_and_gets_each_entry_once(start, 
     assert client.count(standby) == 20
     assert 2_000_000 < sum(distance.byte_count for distance in standby.distances) - before < 2_500_000
     for member in members:
-        until("each member shows the lag", lambda member=member: status(member)["standbys"][0]["lag_tx"] == 0)
+        until(
+            "each member shows the lag",
+            lambda member=member: [one["lag_tx"] for one in status(member)["standbys"]] == [0],
+        )
 
     for count, end in enumerate([signal.SIGSTOP, signal.SIGKILL], start=21):
         port = int(standby.databases()["neo4j"]["source"].rpartition(":")[2])
@@ -230,6 +233,7 @@ def test_it_gets_nothing_without_the_secret_or_without_logins_of_its_own(start, 
     with contextlib.ExitStack() as stack:
         stack.push(standby.start())
         until("it names the remedy", lambda: key in standby.log())
+        until("it listens", lambda: "HTTP listens" in standby.log())
         assert standby.connect().ask("/health")[0] == 200
         assert standby.connect().ask("/hastatus/available")[0] == 503
         assert not os.path.exists(standby.store)
