@@ -91,7 +91,7 @@ final class StandbySite: DatabaseSite {
     }
 
     private func observe() -> SiteState {
-        // Until `system` is here, the default store may name databases that the primary is still creating.
+        // The catalog is empty until `system` is here.
         var state = SiteState(
             registry.catalog, at: .zero, layout: directories.layout, now: now, wallClock: hosting.clock())
         state.defaultNames = registry.defaultNames
