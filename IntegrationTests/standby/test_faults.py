@@ -17,8 +17,9 @@ from harness.shared import SHARED, missing
 from harness.standbys import Standby
 
 DATABASES = ["neo4j", "sales"]
-# Each commit counts up, and adds the node of that number. So a state without a gap is a prefix.
-NEXT = "MERGE (c:Counter) SET c.n = coalesce(c.n, 0) + 1 CREATE (:Item {k: c.n})"
+# Each commit counts up, and adds the node of that number. So a state without a gap is a prefix. Without a constraint,
+# MERGE at two members could make two counters.
+NEXT = "MATCH (c:Counter) SET c.n = c.n + 1 CREATE (:Item {k: c.n})"
 STATE = "MATCH (n:Item) RETURN count(n), count(DISTINCT n.k), coalesce(max(n.k), 0)"
 SMALL_LOGS = {
     "keep_logical_logs": "false",
@@ -31,6 +32,8 @@ def test_each_state_of_the_standby_is_a_prefix(start):
     chance = random.Random(int(os.environ.get("MARTLET_SEED", "1")))
     members = start(Members, SMALL_LOGS | {"ha.standby_keep_size": "8M"}, PASSWORD)
     Client().run(members.master(), "CREATE DATABASE sales", "system")
+    for database in DATABASES:
+        Client().run(members.master(), "CREATE (:Counter {n: 0})", database)
     standby = start(of=members, settings=SMALL_LOGS)
     has_ended = threading.Event()
     seen = dict.fromkeys(DATABASES, 0)
