@@ -8,17 +8,24 @@ package struct AppliedPosition {
     private var noted: AcknowledgedPosition
     var file: any File { noted.file }
 
-    /// Applies what the store had applied before the process ended. Checksums are chained, so a log that has the noted
-    /// position has the same history; any other log is left as it is.
+    /// Applies what the store had applied before the process ended, as far as its log still has that.
     init(_ path: String, _ fileSystem: any FileSystem, restoring store: Store?) throws(GraphError) {
         noted = try translatingErrors(of: AcknowledgedPosition(path, fileSystem))
-        guard let store, store.knownPosition(of: noted.latest.transactionID) == noted.latest else {
-            try translatingErrors(of: noted.reset(to: .zero))
-            return
-        }
+        let committed = store.flatMap { Self.committedEnd(of: $0, noted: noted.latest) }
+        try translatingErrors(of: noted.reset(to: committed ?? .zero))
+        guard let store, let committed else { return }
         // The member finds damage at its first tick, and copies the store.
-        do throws(GraphError) { try store.apply(upTo: noted.latest.transactionID) } catch  where error.code == .corrupt
-        {}
+        do throws(GraphError) { try store.apply(upTo: committed.transactionID) } catch  where error.code == .corrupt {}
+    }
+
+    /// How far a log is known to be committed; nil if it may have another history than the noted position.
+    ///
+    /// Checksums are chained, so a log that has the position has the same history. A log that ends before it, in the same epoch,
+    /// has lost its end. One master wrote all entries of that epoch, so the rest precedes a committed entry.
+    private static func committedEnd(of store: Store, noted: LogPosition) -> LogPosition? {
+        let last = store.last
+        if last.epoch == noted.epoch, last.transactionID < noted.transactionID { return last }
+        return store.knownPosition(of: noted.transactionID) == noted ? noted : nil
     }
 
     /// The same for a store that is read before its engine exists.
