@@ -178,7 +178,7 @@ var targets: [Target] = [
         "Cluster/Replication", ["GraphModel", "FileSystem", "Security", "Storage", "Coordination"],
         exclude: ["DESIGN.md"]),
     module("Cluster/Reconciliation", ["GraphModel", "FileSystem", "Storage", "Coordination", "Replication"]),
-    module("Cluster/Standby", ["GraphModel", "FileSystem", "Storage", "Coordination"]),
+    module("Cluster/Standby", ["GraphModel", "FileSystem", "Security", "Storage", "Coordination"]),
 
     module(
         "Library/Database",
@@ -321,7 +321,7 @@ targets += [
     tests(
         "Engine/SearchIndexTests", ["GraphModel", "FileSystem", "SearchIndex", "TestSupport"],
         exclude: ["Lucene", "Samples"]),
-    tests("Engine/SecurityTests", ["GraphModel", "Security"]),
+    tests("Engine/SecurityTests", ["GraphModel", "Security", "TestSupport"]),
     tests(
         "Engine/StorageTests",
         [
@@ -337,7 +337,9 @@ targets += [
     tests(
         "Cluster/ReplicationTests",
         ["GraphModel", "FileSystem", "Security", "Storage", "Coordination", "Replication", "TestSupport"]),
-    tests("Cluster/StandbyTests", ["GraphModel", "FileSystem", "Storage", "Standby", "Simulation", "TestSupport"]),
+    tests(
+        "Cluster/StandbyTests",
+        ["GraphModel", "FileSystem", "Security", "Storage", "Standby", "Simulation", "TestSupport"]),
     tests(
         "Cluster/SimulationTests",
         ["GraphModel", "FileSystem", "Storage", "Replication", "Simulation", "TestSupport"],

@@ -101,6 +101,14 @@ groups:
           summary: "{{ $labels.job }}: the standby {{ $labels.standby }} is {{ $value | humanizeDuration }} behind"
           description: "A disaster would lose so much. See When it does not follow in docs/operating/standby.md."
 
+      - alert: MartletStandbyPaused
+        expr: martlet_standby_paused == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: the standby {{ $labels.standby }} is paused"
+          description: "Its disk fills with what it does not apply. End that with: martlet cluster resume"
+
       - alert: MartletServerError
         # The second half is for counters that have just begun.
         expr: >-

@@ -40,6 +40,20 @@ tests:
               summary: "martlet: the standby far is 2m 0s behind"
               description: "A disaster would lose so much. See When it does not follow in docs/operating/standby.md."
 
+  - name: a pause of a standby is forgotten
+    interval: 1m
+    input_series:
+      - { series: 'martlet_standby_paused{job="martlet-far", instance="s", standby="far"}', values: 0x10 1x100 }
+    alert_rule_test:
+      - { alertname: MartletStandbyPaused, eval_time: 1h, exp_alerts: [] }
+      - alertname: MartletStandbyPaused
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: martlet-far, instance: s, standby: far }
+            exp_annotations:
+              summary: "martlet-far: the standby far is paused"
+              description: "Its disk fills with what it does not apply. End that with: martlet cluster resume"
+
   - name: the master dies, and another one takes over
     interval: 5s
     input_series:

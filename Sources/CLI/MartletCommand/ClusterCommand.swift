@@ -11,7 +11,8 @@ struct ClusterCommand: AsyncParsableCommand {
         subcommands: [
             Run.self, Stop.self, Status.self, SwitchMaster.self, RemoveMember.self, Checksums.self, Branches.self,
             AcceptLoss.self, TakeOver.self, UpgradeCheck.self, AddCoordinator.self, RemoveCoordinator.self, Drain.self,
-            ReadOnly.self, RollingRestartCommand.self, Retire.self, Promote.self, ForgetStandby.self,
+            ReadOnly.self, RollingRestartCommand.self, Retire.self, Promote.self, Pause.self, Resume.self,
+            ForgetStandby.self,
         ])
 
     struct Run: AsyncParsableCommand {

@@ -126,17 +126,19 @@ struct FollowedDatabase {
             if held.hasStore, !held.isDamaged, let best = Self.best(of: willing) {
                 return .subscribe(source: best.source)
             }
-            guard mayCopy, !refusals.values.contains(where: { $0.refusal == .parted }) else { return nil }
+            guard mayCopy, held.mayBeReplaced, !refusals.values.contains(where: { $0.refusal == .parted }) else {
+                return nil
+            }
             let withoutLog = farEnough.filter { refusals[$0.source]?.refusal == .pruned }
             return Self.best(of: willing + withoutLog).map { .copy(source: $0.source) }
         case .subscribed(let source, _, let end, _):
-            invariant(end == held.position, "all entries are applied before the next plan")
+            invariant(end == held.position, "all entries are on the disk before the next plan")
             guard mayTake, held.obstacle == nil, !held.isDamaged else { return .unsubscribe(source: source) }
             return isTimeToLeave(source, held, among: willing, now: now) ? .unsubscribe(source: source) : nil
         case .copying: return nil
         case .copied(let end):
             let isReleased = candidates.contains { candidate in candidate.offer.released.map { $0 >= end } ?? false }
-            return mayTake && isReleased ? .install : nil
+            return mayTake && isReleased && held.mayBeReplaced ? .install : nil
         }
     }
 

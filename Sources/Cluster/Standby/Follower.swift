@@ -202,7 +202,8 @@ package struct Follower: Sendable {
         database.committed = candidates.map(\.offer.committed).max() ?? database.committed
         if held.hasStore { database.meter.advance(to: held.position.transactionID) }
         let mayCopy = id == .system || database.stage == .idle && copyCount < Self.copyCountMaximum
-        switch database.nextStep(held, among: candidates, mayTake: mayTake(id), mayCopy: mayCopy, now: now) {
+        let mayTake = mayTake(id) && !held.isClosedAtPrimary
+        switch database.nextStep(held, among: candidates, mayTake: mayTake, mayCopy: mayCopy, now: now) {
         case .subscribe(let source):
             lastTicket += 1
             database.stage = .subscribed(source: source, ticket: lastTicket, end: held.position, isAccepted: false)
@@ -239,18 +240,24 @@ package struct Follower: Sendable {
         let primaryClock = members.wallClock(now: now) ?? wallClock
         for (id, database) in databases {
             guard let held = held[id] else { continue }
+            let own = held.position.transactionID
+            if held.isClosedAtPrimary {
+                status.databases[id] = FollowerStatus.Database(
+                    name: held.name, state: .closed, source: nil, received: held.hasStore ? own : nil,
+                    lagTransactions: 0, lag: Age(0, at: now), waiting: held.waiting, problem: held.obstacle)
+                continue
+            }
             let state: FollowerStatus.State =
                 switch database.stage {
                 case .subscribed(_, _, _, true): .following
                 case .copying, .copied: .copying
                 case .idle, .subscribed: .waiting
                 }
-            let own = held.position.transactionID
             status.databases[id] = FollowerStatus.Database(
                 name: held.name, state: state, source: database.source.map { members.options.addresses[$0] },
-                applied: held.hasStore ? own : nil,
+                received: held.hasStore ? own : nil,
                 lagTransactions: max(database.committed, own).rawValue - own.rawValue,
-                lag: Self.lag(of: database, held, now: now, primaryClock: primaryClock),
+                lag: Self.lag(of: database, held, now: now, primaryClock: primaryClock), waiting: held.waiting,
                 problem: problem(of: id, database, held, now: now))
         }
         return status

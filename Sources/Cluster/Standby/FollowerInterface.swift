@@ -1,6 +1,7 @@
 package import GraphModel
 
-/// One database of a standby, as the ``Follower`` sees it. All that its log has is on the disk and applied.
+/// One database of a standby, as the ``Follower`` sees it. All up to its position is on the disk, and is applied or waits
+/// for the ``Delay``.
 package struct HeldDatabase: Sendable {
     /// For messages.
     package let name: String
@@ -14,16 +15,25 @@ package struct HeldDatabase: Sendable {
     package var isBusy: Bool = false
     /// Why it can take no entries, such as a full disk.
     package var obstacle: String?
+    /// nil if all is applied.
+    package var waiting: WaitingEntries?
+    /// Whether no copy may replace its store, because an operator has paused the standby.
+    package var keepsStore: Bool = false
+    /// Whether it is here only because its stop or its drop waits for the delay.
+    package var isClosedAtPrimary: Bool = false
 
     package init(name: String) { self.name = name }
 
     var hasStore: Bool { storeID != .none }
+
+    /// A copy is of the present, and would skip what waits. Only a damaged store cannot apply that.
+    var mayBeReplaced: Bool { !hasStore || !keepsStore && (waiting == nil || isDamaged) }
 }
 
 /// One thing that a standby is to do. A *source* is an index into the addresses of the primary.
 package enum FollowerAction: Sendable, Equatable {
     case send(StandbyMessage, source: Int)
-    /// Puts entries on the disk, and applies them. Both are done before the next plan.
+    /// Puts entries on the disk, and applies them unless there is a delay. Both are done before the next plan.
     case append([LogRecord], DatabaseID)
     /// Copies a store beside the present one, in the background. Its end is an event.
     case copy(DatabaseID, source: Int)
@@ -47,6 +57,8 @@ package struct FollowerStatus: Sendable {
         case copying
         /// For a source, or for an operator.
         case waiting
+        /// See ``HeldDatabase/isClosedAtPrimary``.
+        case closed
     }
 
     package struct Database: Sendable {
@@ -55,21 +67,38 @@ package struct FollowerStatus: Sendable {
         /// The address from which it comes.
         package let source: String?
         /// nil while it has no store.
-        package let applied: TransactionID?
+        package let received: TransactionID?
         /// What the primary is known to have committed beyond that.
         package let lagTransactions: UInt64
         package let lag: Age
+        package let waiting: WaitingEntries?
         package let problem: String?
+
+        /// The last transaction that clients see.
+        package var applied: TransactionID? { waiting?.applied ?? received }
+
+        package var waitingCount: UInt64 { (received?.rawValue ?? 0) - (applied?.rawValue ?? 0) }
+
+        /// How old the first transaction is that waits.
+        package func waitingTime(wallClock: Int64) -> Milliseconds {
+            waiting.map { Milliseconds(UInt64(clamping: wallClock &- $0.firstOrderedAt)) } ?? 0
+        }
     }
 
     package var sources: [Source] = []
     package var databases: [DatabaseID: Database] = [:]
     /// That of a member that is heard, or was last.
     package var primary: SourceProfile?
+    package var delay: Delay = Delay()
 
     package init() {}
 
     package var lagTransactions: UInt64 { databases.values.reduce(0) { $0 &+ $1.lagTransactions } }
+
+    package var waitingCount: UInt64 { databases.values.reduce(0) { $0 &+ $1.waitingCount } }
+
+    /// Whether some entry that waits is due.
+    package var isApplying: Bool { databases.values.contains { $0.waiting?.isDue == true } }
 
     /// That of the database that is furthest behind.
     package func lag(at now: Instant) -> Milliseconds { databases.values.map { $0.lag.value(at: now) }.max() ?? 0 }

@@ -11,6 +11,8 @@ package struct StandbyRecord: Sendable, Equatable {
 
     /// It outranks the settings, so that a restart with an old configuration neither promotes nor demotes.
     package var isPromoted: Bool = false
+    /// See ``Delay``.
+    package var isPaused: Bool = false
     /// The databases whose stores may have what the primary lacks: they were there before the server became a standby, or a
     /// member has had another history. A copy does not replace such a store, but sets it aside.
     package var unproven: Set<DatabaseID> = []
@@ -20,6 +22,7 @@ package struct StandbyRecord: Sendable, Equatable {
     package func encode() -> [UInt8] {
         Self.format.encode { writer in
             writer.write(isPromoted)
+            writer.write(isPaused)
             writer.write(UInt32(unproven.count))
             for database in unproven.sorted() { writer.write(database.rawValue) }
         }
@@ -28,6 +31,7 @@ package struct StandbyRecord: Sendable, Equatable {
     package init(decoding bytes: [UInt8]) throws(MalformedBytes) {
         var reader = try Self.format.body(of: bytes)
         isPromoted = try reader.readBool()
+        isPaused = try reader.readBool()
         for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) { unproven.insert(try reader.readDatabase()) }
     }
 }

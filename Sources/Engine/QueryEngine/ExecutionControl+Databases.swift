@@ -17,8 +17,9 @@ extension ExecutionControl {
 
     /// The users of the server. A transaction in the database that has them also sees its own changes.
     func accounts(in transaction: Transaction) throws(GraphError) -> Accounts {
-        guard let ownDatabase, !ownDatabase.holdsAdministration else { return transaction.accounts }
-        return try ownDatabase.administration.accounts()
+        guard let ownDatabase else { return transaction.accounts }
+        let mayChangeThem = ownDatabase.holdsAdministration && !ownDatabase.administration.isStandby
+        return mayChangeThem ? transaction.accounts : try ownDatabase.administration.accounts()
     }
 
     /// Throws unless the statement runs in the database that has the users and the catalog.

@@ -57,6 +57,8 @@ package protocol ServerAdministration: AnyObject, Sendable {
     var policy: DatabasePolicy { get }
     var accessPolicy: AccessPolicy { get }
     var defaultNames: DefaultDatabaseNames { get }
+    /// Whether it follows a primary. Then no transaction changes users, and its stores may not have those that are in force.
+    var isStandby: Bool { get }
     /// The users, as they are committed now. Throws `.unavailable` while there is no store to ask.
     func accounts() throws(GraphError) -> Accounts
     /// The default database, the others by name, `system`, and then those that are dropped.

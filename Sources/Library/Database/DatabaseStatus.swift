@@ -147,6 +147,8 @@ public struct DatabaseStatus: Sendable, Equatable {
     package var isReadOnly = false
     /// Whether its master is in another installation, whose log it follows.
     package var isStandby: Bool = false
+    /// At a standby: ``lag`` without the delay.
+    package var lagOfLink: Milliseconds = 0
     /// Whether it is out of touch with a master that has its quorum, or far behind that.
     package var isCutOff = false
     package var isFarBehind = false

@@ -1,5 +1,6 @@
 import FileSystem
 import GraphModel
+import Security
 import Standby
 import Storage
 import TestSupport
@@ -27,14 +28,16 @@ final class LinkSimulation {
     /// Has the members release entries without regard to the users, to see that the check notices.
     var ignoresUsers = false
 
+    private let hasDelay: Bool
     private var random: SeededGenerator
     private var histories: [DatabaseID: History] = [:]
     private var members: [Member] = []
 
-    init(seed: UInt64) throws {
+    init(seed: UInt64, delay: Milliseconds = 0) throws {
+        hasDelay = delay > 0
         random = SeededGenerator(seed: seed)
-        standby = SimulatedStandby(of: Self.databases, memberCount: 3, seed: seed)
-        for id in Self.databases { histories[id] = try History() }
+        standby = SimulatedStandby(of: Self.databases, memberCount: 3, seed: seed, delay: delay)
+        for id in Self.databases { histories[id] = try History(hasSimulatedTimes: true) }
         for number in 0..<3 {
             let holds = LogHolds(byteCountMaximum: 4096)
             var options = Store.Options.tiny
@@ -46,6 +49,7 @@ final class LinkSimulation {
             }
             members.append(Member(site: ModelMember(own), holds: holds))
             members[number].site.users = .unknown
+            members[number].site.hasSimulatedClock = true
         }
         standby.check = { [unowned self] in try check($0, at: $1) }
     }
@@ -70,7 +74,11 @@ final class LinkSimulation {
 
     private func commit() throws {
         for id in Self.databases where happens(oneIn: id == .system ? 40 : 8) {
-            try histories[id]?.commit(now: now, users: histories[.system]?.last ?? .zero)
+            if id == .system {
+                try histories[id]?.changePassword(now: now)
+            } else {
+                try histories[id]?.commit(now: now, users: histories[.system]?.last ?? .zero)
+            }
         }
     }
 
@@ -81,6 +89,17 @@ final class LinkSimulation {
         if happens(oneIn: 300) { members[index].cutOffUntil = later(upTo: 6000) }
         if happens(oneIn: 900) { for index in members.indices { try disconnect(index, until: now + 10_000) } }
         if happens(oneIn: 500) { try standby.crash() }
+        if hasDelay, happens(oneIn: 80) { standby.obey(anyCommand()) }
+    }
+
+    private func anyCommand() -> Delay.Command {
+        let id = Self.databases.randomElement(using: &random) ?? .default
+        let transaction = TransactionID((standby.stores[id]?.applied.transactionID.rawValue ?? 0) + 3)
+        let time = now.wallClock - .random(in: 0...4000, using: &random)
+        let commands: [Delay.Command] = [
+            .resume, .resume, .resume, .pause, .applyReceived, .applyUpToTime(time), .applyUpTo(transaction, in: id),
+        ]
+        return commands.randomElement(using: &random) ?? .resume
     }
 
     private func disconnect(_ index: Int, until end: Instant) throws {
@@ -121,18 +140,16 @@ final class LinkSimulation {
         guard let commit = histories[id]?[position.transactionID], commit.record.position == position else {
             throw Violation(description: "\(id) at \(position) is no prefix of the primary's history")
         }
-        guard id == .system || commit.users <= standby.stores[.system]?.applied.transactionID ?? .zero else {
+        guard try id == .system || commit.users <= standby.accounts().witnessed else {
             throw Violation(description: "\(id) serves \(position) before the users of \(commit.users)")
         }
     }
 
-    /// The lag is never told shorter than it is, but for the way of one message. After a start it goes by the times in the
-    /// entries, which are the real clock's here. So it is checked only until the first crash.
+    /// The lag is never told shorter than it is, but for the way of one message.
     private func checkLag() throws {
-        guard standby.counts["crashes"] == nil else { return }
         let slack = SimulatedStandby.delayMaximum + 2 * Self.tick.rawValue
         for (id, database) in standby.status.databases {
-            guard let applied = database.applied, let lacked = histories[id]?[applied.next] else { continue }
+            guard let received = database.received, let lacked = histories[id]?[received.next] else { continue }
             let told = database.lag.value(at: now).rawValue
             guard told + slack < now.milliseconds(since: lacked.time).rawValue else { continue }
             throw Violation(

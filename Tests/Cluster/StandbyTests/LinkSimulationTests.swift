@@ -25,8 +25,32 @@ import Testing
         }
     }
 
-    @Test func theCheckNoticesMembersThatIgnoreTheUsers() throws {
-        let simulation = try LinkSimulation(seed: 1)
+    /// It also checks that no entry is applied before its time, or beyond a target, and that no copy ends a pause.
+    @Test func aDelayHoldsThroughFaultsAndCommands() throws {
+        let limit = RunLimit()
+        var counts: [String: Int] = [:]
+        for seed in 0..<300 where limit.allowsMore(after: seed, atLeast: 6) {
+            let simulation = try LinkSimulation(seed: UInt64(seed), delay: 3000)
+            #expect(throws: Never.self, "seed \(seed)") {
+                try simulation.run(seconds: 40)
+                simulation.hasFaults = false
+                simulation.commitsData = false
+                simulation.standby.obey(.resume)
+                for _ in 0..<60 where !simulation.hasCaughtUp { try simulation.run(seconds: 1) }
+            }
+            #expect(simulation.hasCaughtUp, "seed \(seed): \(simulation.standby.status)")
+            counts.merge(simulation.standby.counts, uniquingKeysWith: +)
+        }
+        let events = [
+            "crashes", "later copies", "applied after the delay", "applied up to a target", "refused commands",
+        ]
+        for event in events { #expect(counts[event, default: 0] > 0, "no seed has reached \(event): \(counts)") }
+    }
+
+    @Test(arguments: [0, 50] as [Milliseconds]) func theCheckNoticesMembersThatIgnoreTheUsers(delay: Milliseconds)
+        throws
+    {
+        let simulation = try LinkSimulation(seed: 1, delay: delay)
         simulation.ignoresUsers = true
         let violation = #expect(throws: Violation.self) { try simulation.run(seconds: 60) }
         #expect(violation?.description.contains("before the users") == true)

@@ -1,5 +1,6 @@
 import FileSystem
 import GraphModel
+import Security
 import Standby
 import Storage
 import TestSupport
@@ -8,10 +9,10 @@ struct Violation: Error, CustomStringConvertible {
     let description: String
 }
 
-/// A standby and its links in one thread: the real `Follower`, `LinkSource`, messages and stores. Its disk forgets what was not
+/// A standby and its links in one thread: the real `Follower`, `LinkSource`, `DelayedEntries`, messages and stores. Its disk forgets what was not
 /// synced.
 ///
-/// It checks that no store goes back, and that none has parted from the primary.
+/// It checks that no store goes back, that none has parted from the primary, and that none is ahead of the delay.
 final class SimulatedStandby {
     private struct Link {
         var source = LinkSource()
@@ -43,6 +44,9 @@ final class SimulatedStandby {
     private let options: Follower.Options
     private var random: SeededGenerator
     private var follower: Follower
+    private var delayed: DelayedEntries
+    /// The last command since the start.
+    private var command: Delay.Command?
     private var links: [Int: Link] = [:]
     /// The members as they were at their last steps.
     private var sites: [Int: ModelMember] = [:]
@@ -51,8 +55,9 @@ final class SimulatedStandby {
     private var served: [DatabaseID: TransactionID] = [:]
     private var copyCount = 0
 
-    init(of databases: [DatabaseID], memberCount: Int, seed: UInt64) {
+    init(of databases: [DatabaseID], memberCount: Int, seed: UInt64, delay: Milliseconds = 0) {
         self.databases = databases
+        delayed = DelayedEntries(Delay(length: delay))
         options = Follower.Options(name: "far", addresses: (0..<memberCount).map { "member:\($0)" }, protocolVersion: 7)
         follower = Follower(options, unproven: [])
         random = SeededGenerator(seed: seed ^ 0x57A9_DB1)
@@ -61,6 +66,27 @@ final class SimulatedStandby {
     private func later(upTo limit: UInt64) -> Instant { now + Milliseconds(.random(in: 1...limit, using: &random)) }
 
     func isConnected(to member: Int) -> Bool { links[member] != nil }
+
+    /// The users by which it would serve clients.
+    func accounts() throws -> Accounts {
+        guard let store = stores[.system] else { return Accounts() }
+        return try delayed.accountsInForce(of: .system, store) ?? store.accounts
+    }
+
+    func obey(_ command: Delay.Command) {
+        let received = status.databases.compactMapValues(\.received)
+        let served = stores.reduce(into: [DatabaseID: Delay.Progress]()) { served, one in
+            served[one.key] = Delay.Progress(
+                name: "db\(one.key.rawValue)", applied: one.value.applied.transactionID,
+                appliedAt: one.value.appliedWallClockMilliseconds, received: received[one.key] ?? .zero)
+        }
+        do {
+            try delayed.delay.obey(command, served: served, received: received, wallClock: now.wallClock)
+            self.command = command
+        } catch {
+            counts["refused commands", default: 0] += 1
+        }
+    }
 
     // MARK: Faults
 
@@ -76,10 +102,10 @@ final class SimulatedStandby {
     func crash() throws {
         counts["crashes", default: 0] += 1
         disk = disk.crashClone(using: &random)
-        for (id, store) in stores {
-            stores[id] = try Store.open(store.directory, fileSystem: disk, options: .tiny)
-            try checkStore(of: id)
-        }
+        delayed = DelayedEntries(Delay(length: delayed.delay.length, isPaused: delayed.delay.isPaused))
+        command = nil
+        stores = try stores.mapValues { try Store.open($0.directory, fileSystem: disk, options: .tiny) }
+        for id in stores.keys.sorted() { try checkStore(of: id) }
         copies = [:]
         links = [:]
         follower = Follower(options, unproven: [])
@@ -121,13 +147,41 @@ final class SimulatedStandby {
             copies[id]?.due = nil
             follower.copied(id, upTo: copy.store.applied.transactionID)
         }
+        for id in databases.filter({ $0 != .system }) + [.system] { try applyDue(of: id) }
         var held: [DatabaseID: HeldDatabase] = [:]
         for id in databases {
-            held[id] = HeldDatabase(name: "db\(id.rawValue)")
-            held[id]?.storeID = stores[id]?.storeID ?? .none
-            held[id]?.position = stores[id]?.applied ?? .zero
+            var database = HeldDatabase(name: "db\(id.rawValue)")
+            if let store = stores[id] {
+                database.storeID = store.storeID
+                database.position = store.applied
+                try delayed.complete(&database, of: id, store, wallClock: now.wallClock)
+            }
+            held[id] = database
         }
-        try act { status = follower.plan(held, now: now, wallClock: 0, into: &$0) }
+        try act { status = follower.plan(held, now: now, wallClock: now.wallClock, into: &$0) }
+    }
+
+    private func applyDue(of id: DatabaseID) throws {
+        guard let store = stores[id] else { return }
+        let records = try delayed.due(of: id, store, wallClock: now.wallClock)
+        if records.isEmpty { return }
+        if let early = records.first(where: { !isWanted($0, of: id) }) {
+            throw Violation(description: "\(id) applies \(early) too early, after \(String(describing: command))")
+        }
+        counts[delayed.delay.isPaused ? "applied up to a target" : "applied after the delay", default: 0] += 1
+        try store.take(records)
+        try checkStore(of: id)
+    }
+
+    private func isWanted(_ record: LogRecord, of id: DatabaseID) -> Bool {
+        switch command {
+        case .pause: false
+        case .applyReceived: true
+        case .applyUpToTime(let time): record.wallClockMilliseconds <= time
+        case .applyUpTo(let transaction, let database): id == database && record.position.transactionID <= transaction
+        case .resume, nil:
+            !delayed.delay.isPaused && now.wallClock - record.wallClockMilliseconds >= delayed.delay.length.rawValue
+        }
     }
 
     private func act(_ decide: (inout [FollowerAction]) -> Void) throws {
@@ -143,10 +197,13 @@ final class SimulatedStandby {
             let due = later(upTo: Self.delayMaximum)
             links[source]?.toSource.append((due, message.encode()))
         case .append(let records, let id):
-            try stores[id]?.take(records)
+            if let store = stores[id], try !delayed.take(records, of: id, store) { try store.take(records) }
             try checkStore(of: id)
         case .copy(let id, let source): try copy(id, from: source)
         case .install(let id, _):
+            if stores[id] != nil, delayed.delay.isPaused {
+                throw Violation(description: "a copy ends the pause of \(id)")
+            }
             counts[stores[id] == nil ? "first copies" : "later copies", default: 0] += 1
             stores[id] = copies.removeValue(forKey: id)?.store
             try checkStore(of: id)

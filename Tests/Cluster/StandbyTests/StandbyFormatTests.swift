@@ -89,6 +89,7 @@ import Testing
     @Test func theFilesComeBackAndNoticeEveryFlippedBit() throws {
         var record = StandbyRecord()
         record.isPromoted = true
+        record.isPaused = true
         record.unproven = [.default, DatabaseID(9)]
         var roster = StandbyRoster()
         roster.note(.report(name: "far", lag: 40, positions: [.default: TransactionID(3)]), wallClock: 1000)

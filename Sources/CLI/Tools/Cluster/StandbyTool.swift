@@ -20,7 +20,8 @@ package enum StandbyTool {
     private static func tableOfDatabases(_ view: View) -> String? {
         guard case .list(let databases)? = ClusterTool.member(view["standby"], "databases") else { return nil }
         let rows = databases.elements.map { cells($0, "name", "state", "source", "applied_tx", "lag_tx", "lag_ms") }
-        return ClusterTool.aligned([["database", "state", "from", "applied tx", "lag tx", "lag ms"]] + rows)
+        let table = ClusterTool.aligned([["database", "state", "from", "applied tx", "lag tx", "lag ms"]] + rows)
+        return DelayTool.description(of: view["standby"]).map { table + "\n\n" + $0 } ?? table
     }
 
     /// Each as the member sees it that has heard it last.
@@ -35,7 +36,7 @@ package enum StandbyTool {
         return ClusterTool.aligned([["standby", "lag tx", "lag ms", "silent ms"]] + rows)
     }
 
-    private static func cells(_ object: Value, _ keys: String...) -> [String] {
+    static func cells(_ object: Value, _ keys: String...) -> [String] {
         keys.map { ClusterTool.text(ClusterTool.member(object, $0)) }
     }
 

@@ -81,6 +81,15 @@ package struct LogArchive {
         return byteCount
     }
 
+    /// Removes the files that have nothing after a transaction. The newest stays.
+    package func removeFiles(upTo needless: TransactionID) throws(GraphError) {
+        let names = try names()
+        for (name, following) in zip(names, names.dropFirst()) {
+            guard following <= LogFile.name(firstTransaction: needless.next) else { break }
+            try translatingErrors(of: fileSystem.remove(directory + "/" + name))
+        }
+    }
+
     // MARK: Reading
 
     /// Gives the entries after a position, file by file, up to a transaction or the end. Throws `.logPruned` for a gap before
@@ -88,30 +97,48 @@ package struct LogArchive {
     package func read(
         after start: LogPosition, upTo end: TransactionID?, _ take: ([LogRecord]) throws(GraphError) -> Void
     ) throws(GraphError) {
-        let names = try names()
         var last = start
-        let first = names.lastIndex { $0 <= LogFile.name(firstTransaction: start.transactionID.next) } ?? 0
-        for name in names[first...] where last.transactionID != end {
-            guard var file = try open(name) else { continue }
-            let gap = GraphError(
-                .logPruned, "\(file.path) does not go on from \(last.transactionID): entries are missing")
-            guard file.before.transactionID <= last.transactionID else { throw gap }
-            var records: [LogRecord] = []
-            let (_, damage) = try file.scan { header, bytes throws(GraphError) in
-                guard header.position.transactionID > last.transactionID, last.transactionID != end else { return }
-                guard header.previousChecksum == last.checksum else { throw gap }
-                records.append(
-                    LogRecord(position: header.position, previousChecksum: last.checksum, bytes: Array(bytes)))
-                last = header.position
-            }
-            if let damage, last.transactionID != end, damage.isFlippedBit || damage.laterCommitPoint != nil {
-                throw GraphError(.corrupt, "\(file.path): \(damage.expected) is damaged: \(damage.detail)")
-            }
+        for name in try names(after: start) where last.transactionID != end {
+            let records = try entries(in: name, after: last, upTo: end)
+            last = records.last?.position ?? last
             if !records.isEmpty { try take(records) }
         }
         if let end, last.transactionID != end {
             throw GraphError(.logPruned, "\(directory) leads only up to \(last.transactionID), not to \(end)")
         }
+    }
+
+    /// The entries after a position, as far as one file has them. Throws as ``read(after:upTo:_:)`` does.
+    package func firstEntries(after start: LogPosition) throws(GraphError) -> [LogRecord] {
+        guard let name = try names(after: start).first else { return [] }
+        return try entries(in: name, after: start, upTo: nil)
+    }
+
+    /// From the file on that should have the entry after a position.
+    private func names(after start: LogPosition) throws(GraphError) -> ArraySlice<String> {
+        let names = try names()
+        let first = names.lastIndex { $0 <= LogFile.name(firstTransaction: start.transactionID.next) } ?? 0
+        return names[first...]
+    }
+
+    private func entries(in name: String, after start: LogPosition, upTo end: TransactionID?) throws(GraphError)
+        -> [LogRecord]
+    {
+        guard var file = try open(name) else { return [] }
+        var last = start
+        let gap = GraphError(.logPruned, "\(file.path) does not go on from \(last.transactionID): entries are missing")
+        guard file.before.transactionID <= last.transactionID else { throw gap }
+        var records: [LogRecord] = []
+        let (_, damage) = try file.scan { header, bytes throws(GraphError) in
+            guard header.position.transactionID > last.transactionID, last.transactionID != end else { return }
+            guard header.previousChecksum == last.checksum else { throw gap }
+            records.append(LogRecord(position: header.position, previousChecksum: last.checksum, bytes: Array(bytes)))
+            last = header.position
+        }
+        if let damage, last.transactionID != end, damage.isFlippedBit || damage.laterCommitPoint != nil {
+            throw GraphError(.corrupt, "\(file.path): \(damage.expected) is damaged: \(damage.detail)")
+        }
+        return records
     }
 
     /// The last transaction before the first one that the master ordered after a time, in ms since 1970. Throws

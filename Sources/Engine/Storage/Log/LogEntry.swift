@@ -204,6 +204,12 @@ extension LogRecord {
         self.init(position: header.position, previousChecksum: header.previousChecksum, bytes: bytes)
     }
 
+    /// When the master ordered the entry, in ms since 1970. Verifies nothing, and is 0 for bytes that are too few.
+    package var wallClockMilliseconds: Int64 {
+        guard bytes.count >= LogEntryHeader.byteCount else { return 0 }
+        return bytes.withUnsafeBytes { Int64(littleEndian: $0.loadUnaligned(fromByteOffset: 32, as: Int64.self)) }
+    }
+
     /// Verifies the entry and decodes its commands.
     package func commands() throws(MalformedBytes) -> [Command] { Array(try validated().commands.decoded) }
 

@@ -11,7 +11,10 @@ extension DatabaseRegistry {
     private static let lookInterval: Milliseconds = 50
 
     /// The newest that this server knows. Throws `.unavailable` while there is no store to ask.
-    package func accounts() throws(GraphError) -> Accounts { try newestAccounts().accounts }
+    package func accounts() throws(GraphError) -> Accounts {
+        let known = try newestAccounts().accounts
+        return isStandby ? try ofStandby?.accountsInForce ?? known : known
+    }
 
     private func newestAccounts() throws(GraphError) -> AccountWatch.Copy {
         let own = try storedAccounts()

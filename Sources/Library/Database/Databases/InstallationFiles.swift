@@ -1,6 +1,7 @@
 internal import FileSystem
 internal import GraphModel
 internal import Reconciliation
+internal import Standby
 internal import Storage
 
 /// Looks at, marks and removes the files of created databases, as the ``Reconciler`` says.
@@ -26,8 +27,10 @@ struct InstallationFiles {
         static let moved: String = ".moved"
         /// Of the stores that a member has set aside for its operator.
         static let kept: [String] = [".branched-", ".damaged-"]
-        /// Of stores on their way in or out, which a crash may leave.
-        static let transient: [String] = [seed, seed + ".restoring", ".restoring", ".copy", ".replaced", moved]
+        /// Of stores on their way in or out, which a crash may leave, and of a standby's entries that wait.
+        static let transient: [String] = [
+            seed, seed + ".restoring", ".restoring", ".copy", ".replaced", moved, DelayQueue.suffix,
+        ]
         static let discarded: String = ".discarded-"
     }
 

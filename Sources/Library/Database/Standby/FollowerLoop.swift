@@ -1,13 +1,14 @@
 internal import FileSystem
 internal import GraphModel
 internal import Reconciliation
+internal import Security
 internal import Standby
 internal import Storage
 
 /// Drives the ``Follower`` of a standby, and carries out what it says. It decides nothing.
 ///
 /// A round takes all events that wait, and appends their entries. The logs of the databases write and apply them side by side.
-/// Once they all have, the follower plans.
+/// Once they all have, the follower plans. With a delay the entries go into queues, and the round applies those that are due.
 final class FollowerLoop: @unchecked Sendable {
     // Safety: one thread at a time uses it. `StandbyDatabases` does before it starts the loop's thread, and after it has joined it.
 
@@ -21,19 +22,25 @@ final class FollowerLoop: @unchecked Sendable {
     private let directories: DatabaseDirectories
     private let hosting: DatabaseHosting
     private let upkeep: BackgroundJob = BackgroundJob("changes of databases")
+    private let delayed: DelayedEntries
     private var follower: Follower
     private var links: [Int: any LinkConnection] = [:]
     /// Those with entries that may not be applied yet.
     private var appended: Set<DatabaseID> = []
+    /// For the commands of this round, once the status shows their effect.
+    private var answers: [() -> Void] = []
     private var upkeepAt: Instant = .now
     private var report: DatabaseReport = DatabaseReport()
     /// Whether the file is there by which the server, once promoted, allows CREATE DATABASE as its primary does.
     private var allowsDatabases: Bool = false
     /// Gets the findings of each round.
     var publish: (FollowerStatus, DatabaseReport, _ open: Set<DatabaseID>) -> Void = { _, _, _ in }
+    /// Gets the users by which clients are to be served; nil for those of the stores.
+    var enforce: (Result<Accounts?, GraphError>) -> Void = { _ in }
 
     init(
-        _ options: Follower.Options, _ site: StandbySite, _ connections: PrimaryConnections, _ record: SideFile,
+        _ options: Follower.Options, delay: Milliseconds, _ site: StandbySite, _ connections: PrimaryConnections,
+        _ record: SideFile,
         _ directories: DatabaseDirectories, _ hosting: DatabaseHosting
     ) {
         self.site = site
@@ -42,7 +49,11 @@ final class FollowerLoop: @unchecked Sendable {
         self.directories = directories
         self.hosting = hosting
         follower = Follower(options, unproven: record.current.unproven)
-        site.endCopy = { connections.endCopy(of: $0) }
+        delayed = DelayedEntries(Delay(length: delay, isPaused: record.current.isPaused))
+        site.willClose = { [delayed] id in
+            connections.endCopy(of: id)
+            delayed.close(id)
+        }
     }
 
     /// Opens the databases that the standby has already.
@@ -52,21 +63,27 @@ final class FollowerLoop: @unchecked Sendable {
     }
 
     func run() {
-        while let events = connections.events(until: .now + Self.idleTime) {
+        var mayHaveMoreDue = false
+        while let events = connections.events(until: mayHaveMoreDue ? .now : .now + Self.idleTime) {
             // A long round must not make the members look silent.
             let start = Instant.now
             for event in events { handle(event) }
             awaitApplied()
+            mayHaveMoreDue = applyDue()
             if Instant.now >= upkeepAt {
                 reconcile(.all)
                 for database in site.followed { database.pipeline.removeSomeDiscarded() }
                 upkeepAt = .now + Self.upkeepInterval
             }
             plan(asOf: start)
+            for answer in exchange(&answers, with: []) { answer() }
         }
     }
 
-    func leave() { withActions { follower.leave(into: &$0) } }
+    func leave() {
+        withActions { follower.leave(into: &$0) }
+        delayed.endEmptyQueues()
+    }
 
     func closeDatabases() { site.closeAll() }
 
@@ -83,14 +100,21 @@ final class FollowerLoop: @unchecked Sendable {
         case .copyEnded(let id, .success(let end)): follower.copied(id, upTo: end)
         case .copyEnded(let id, .failure(let error)):
             fail(id, GraphError(error.code, "its copy has failed: \(error.message)"))
+        case .command(let command, let done):
+            var failure: GraphError?
+            do throws(GraphError) { try obey(command) } catch { failure = error }
+            answers.append { done(failure) }
         }
     }
 
     private func plan(asOf now: Instant) {
+        // The members send data once they hear that the standby has the users that go with it.
+        noteNewest()
         let followed = site.followed
-        let held = Dictionary(uniqueKeysWithValues: followed.map { ($0.id, $0.pipeline.held(as: $0.name)) })
+        let held = held()
         var status = FollowerStatus()
         withActions { status = follower.plan(held, now: now, wallClock: hosting.clock(), into: &$0) }
+        status.delay = delayed.delay
         for database in followed { database.pipeline.publish(status.databases[database.id]) }
         publish(status, report, site.openIDs)
         if status.primary?.allowsDatabases == true, !allowsDatabases, let store = site[.default]?.store {
@@ -101,11 +125,92 @@ final class FollowerLoop: @unchecked Sendable {
         }
     }
 
+    private func held() -> [DatabaseID: HeldDatabase] {
+        var all: [DatabaseID: HeldDatabase] = [:]
+        for (id, name, pipeline) in site.followed {
+            var held = pipeline.held(as: name)
+            held.isClosedAtPrimary = site.newest?.isOnline(id) == false
+            do throws(GraphError) {
+                if let store = pipeline.store { try delayed.complete(&held, of: id, store, wallClock: hosting.clock()) }
+            } catch {
+                held.obstacle = error.message
+                held.keepsStore = true
+                fail(id, error)
+            }
+            all[id] = held
+        }
+        return all
+    }
+
     private func reconcile(_ scope: Reconciler.Scope) {
+        noteNewest()
         let outcome = site.reconcile(scope)
         report = outcome.report
         let note: (String) -> Void = { self.hosting.note(.warning, $0) }
         if let error = outcome.error { _ = upkeep.failed(error, note) } else { upkeep.succeeded(note) }
+    }
+
+    // MARK: The delay
+
+    /// Puts the users and the databases into force that have arrived, and may wait in a queue.
+    private func noteNewest() {
+        let id: DatabaseID = site[.system]?.store == nil ? .default : .system
+        guard let store = site[id]?.store else { return }
+        do throws(GraphError) {
+            if id == .system { site.newest = try delayed.newest(of: id, store) }
+            enforce(.success(try delayed.accountsInForce(of: id, store)))
+        } catch {
+            enforce(.failure(GraphError(.unavailable, "this standby cannot read its newest users: \(error.message)")))
+            fail(id, error)
+        }
+    }
+
+    /// Applies some of the entries that are due, and returns whether there were any.
+    private func applyDue() -> Bool {
+        noteNewest()
+        let wallClock = hosting.clock()
+        var hasApplied = false
+        for (id, _, _) in site.followed where id != .system && applyDue(of: id, wallClock: wallClock) {
+            hasApplied = true
+        }
+        awaitApplied()
+        return applyDue(of: .system, wallClock: wallClock) || hasApplied
+    }
+
+    private func applyDue(of id: DatabaseID, wallClock: Int64) -> Bool {
+        var hasApplied = false
+        on(id) { pipeline throws(GraphError) in
+            guard let store = pipeline.store else { return }
+            let records = try delayed.due(of: id, store, wallClock: wallClock)
+            guard !records.isEmpty, pipeline.takesEntries else { return }
+            try apply(records, to: id, pipeline)
+            hasApplied = true
+        }
+        return hasApplied
+    }
+
+    private func obey(_ command: Delay.Command) throws(GraphError) {
+        awaitApplied()
+        let held = held()
+        var served: [DatabaseID: Delay.Progress] = [:]
+        for (id, database) in held where site.serves(id) {
+            guard let store = site[id]?.store else { continue }
+            served[id] = Delay.Progress(
+                name: database.name, applied: store.applied.transactionID,
+                appliedAt: store.appliedWallClockMilliseconds, received: database.position.transactionID)
+        }
+        var delay = delayed.delay
+        let received = held.mapValues(\.position.transactionID)
+        try delay.obey(command, served: served, received: received, wallClock: hosting.clock())
+        // A full disk must not keep the wrong transaction coming.
+        if command == .pause { delayed.delay = delay }
+        do throws(GraphError) {
+            if record.current.isPaused != delay.isPaused { try record.change { $0.isPaused = delay.isPaused } }
+        } catch  where command == .pause {
+            throw GraphError(error.code, "the standby is paused, but a restart would end that: \(error.message)")
+        }
+        delayed.delay = delay
+        hosting.note(.info, "the standby \(command.effect)")
     }
 
     // MARK: Actions
@@ -121,9 +226,9 @@ final class FollowerLoop: @unchecked Sendable {
         case .send(let message, let source): links[source]?.send(message.encode())
         case .append(let records, let id):
             on(id) { pipeline throws(GraphError) in
-                if id == .system { return try appendToCatalog(records, pipeline) }
-                try pipeline.append(records)
-                appended.insert(id)
+                let isDelayed = try delayed.take(records, of: id, try pipeline.readableStore())
+                if !isDelayed { return try apply(records, to: id, pipeline) }
+                if id == .system { reconcile(.databases) }
             }
         case .copy(let id, let source):
             on(id) { pipeline throws(GraphError) in
@@ -142,6 +247,12 @@ final class FollowerLoop: @unchecked Sendable {
             }
         case .note(let level, let line): hosting.note(level, line)
         }
+    }
+
+    private func apply(_ records: [LogRecord], to id: DatabaseID, _ pipeline: StandbyDatabase) throws(GraphError) {
+        if id == .system { return try appendToCatalog(records, pipeline) }
+        try pipeline.append(records)
+        appended.insert(id)
     }
 
     /// The primary forgets a database soon after it has destroyed it. Its files go only if the reconciler has seen that end, so it

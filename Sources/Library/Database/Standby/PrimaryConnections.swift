@@ -36,6 +36,7 @@ final class PrimaryConnections: Sendable {
         case received(SourceMessage, source: Int, at: Instant)
         case disconnected(source: Int, reason: String)
         case copyEnded(DatabaseID, Result<TransactionID, GraphError>)
+        case command(Delay.Command, done: @Sendable (GraphError?) -> Void)
     }
 
     private struct Queue {
@@ -74,7 +75,16 @@ final class PrimaryConnections: Sendable {
         return queue.withLock { $0.isClosed ? nil : exchange(&$0.events, with: []) }
     }
 
-    func stopEvents() { queue.change { $0 = Queue(isClosed: true) } }
+    func stopEvents() {
+        var dropped: [Event] = []
+        queue.change { dropped = exchange(&$0, with: Queue(isClosed: true)).events }
+        for case .command(_, let done) in dropped { done(.serverIsStopping) }
+    }
+
+    /// Queues an operator's command for the thread that follows. Does not block.
+    func submit(_ command: Delay.Command, done: @escaping @Sendable (GraphError?) -> Void) {
+        if !post(.command(command, done: done), mayWait: false) { done(.serverIsStopping) }
+    }
 
     /// Call it after ``stopEvents()``. Returns when no copy writes any more.
     func close() {

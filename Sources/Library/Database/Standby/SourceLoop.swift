@@ -123,6 +123,9 @@ struct MemberSource: SourceSite, Sendable {
     var wallClock: Int64 { wallClockMilliseconds() }
     private var registry: DatabaseRegistry { defaultDatabase.context.databases }
 
+    /// Whether it is a standby whose stores lack revocations that it knows.
+    var hasDelay: Bool { registry.ofStandby.map { $0.status.delay.length > 0 || $0.status.waitingCount > 0 } ?? false }
+
     mutating func refresh() {
         guard refreshedAt.map({ now >= $0 + Self.refreshInterval }) ?? true else { return }
         refreshedAt = now

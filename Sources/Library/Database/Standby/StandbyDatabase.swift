@@ -128,12 +128,17 @@ package final class StandbyDatabase: CommitPipeline {
         status.isReadOnly = true
         status.obstacle = .standby
         status.isReadable = store != nil && store?.foundDamage == nil
-        status.isCutOff = following?.state != .following || following?.problem != nil
+        let isInTouch = following?.state == .following || following?.state == .closed
+        status.isCutOff = !isInTouch || following?.problem != nil
         status.storeID = store?.storeID
         status.last = store?.last ?? .zero
         status.applied = store?.applied ?? .zero
-        status.lagTransactions = following?.lagTransactions ?? 0
-        status.lag = following?.lag.value(at: .now) ?? 0
+        if let following {
+            // Readers also lack what waits for the delay.
+            status.lagOfLink = following.lag.value(at: .now)
+            status.lag = max(status.lagOfLink, following.waitingTime(wallClock: wallClockMilliseconds()))
+            status.lagTransactions = following.lagTransactions &+ following.waitingCount
+        }
         status.problem = (failure ?? store?.foundDamage)?.message ?? following?.problem ?? checkpointer.problem
         return status
     }
@@ -165,6 +170,11 @@ package final class StandbyDatabase: CommitPipeline {
         if let lackOfSpace = store.space.problem { held.obstacle = lackOfSpace }
         if let failure, !held.isDamaged { held.obstacle = "\(failure.message). Mend that, and restart the standby" }
         return held
+    }
+
+    var takesEntries: Bool {
+        let held = held(as: "")
+        return held.obstacle == nil && !held.isBusy && !held.isDamaged
     }
 
     func publish(_ status: FollowerStatus.Database?) { following.withLock { $0 = status } }

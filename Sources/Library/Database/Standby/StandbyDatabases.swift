@@ -1,6 +1,7 @@
 internal import FileSystem
 package import GraphModel
 internal import Replication
+internal import Security
 package import Standby
 package import Storage
 internal import Synchronization
@@ -15,6 +16,8 @@ package final class StandbyDatabases: ServerDatabases {
         package let record: SideFile
         /// See ``Follower/Options/mayFollowLogins``.
         package var mayFollowLogins: Bool = true
+        /// See ``Delay/length``.
+        package var delay: Milliseconds = 0
         /// Is called when the server is to open its stores again, as a primary.
         package var onPromotion: @Sendable () -> Void = {}
 
@@ -35,8 +38,6 @@ package final class StandbyDatabases: ServerDatabases {
         var catalogTransaction: TransactionID = .zero
     }
 
-    private static let lookInterval: Duration = .milliseconds(20)
-
     package let directories: DatabaseDirectories
     package let hosting: DatabaseHosting
     private let setup: Setup
@@ -45,6 +46,9 @@ package final class StandbyDatabases: ServerDatabases {
     private let loop: FollowerLoop
     private let thread: Mutex<DedicatedThread?> = Mutex(nil)
     private let findings: BriefMutex<Findings> = BriefMutex(Findings())
+    private let enforced: BriefMutex<Result<Accounts?, GraphError>> = BriefMutex(.success(nil))
+    /// For transactions of `system`, once the databases are as these say.
+    private let catalogWaits: BookmarkWaits = BookmarkWaits()
 
     private var registry: DatabaseRegistry { defaultDatabase.context.databases }
 
@@ -63,7 +67,7 @@ package final class StandbyDatabases: ServerDatabases {
         options.mayFollowLogins = setup.mayFollowLogins
         let site = try StandbySite(beside: defaultDatabase, home, of: setup.primary, directories, hosting)
         connections = PrimaryConnections(to: setup.primary.addresses, setup.dialer)
-        loop = FollowerLoop(options, site, connections, setup.record, directories, hosting)
+        loop = FollowerLoop(options, delay: setup.delay, site, connections, setup.record, directories, hosting)
         loop.publish = { [weak self] status, report, open in
             guard let self else { return }
             // Only the calling thread changes `system`.
@@ -71,8 +75,10 @@ package final class StandbyDatabases: ServerDatabases {
                 status: status, report: report, open: open, catalog: registry.catalog,
                 catalogTransaction: status.databases[.system]?.applied ?? .zero)
             findings.withLock { $0 = current }
+            catalogWaits.end(upTo: current.catalogTransaction)
             if let profile = status.primary { setup.primary.note(boltAddress: profile.boltAddress) }
         }
+        loop.enforce = { [weak self] accounts in self?.enforced.withLock { $0 = accounts } }
         registry.ofServer = self
         loop.begin()
         connections.start()
@@ -82,6 +88,7 @@ package final class StandbyDatabases: ServerDatabases {
     package func close() {
         stopFollowing(forGood: false)
         loop.closeDatabases()
+        catalogWaits.close()
         registry.ofServer = nil
     }
 
@@ -117,6 +124,9 @@ package final class StandbyDatabases: ServerDatabases {
         report.problems += others.compactMap { _, database in
             database.problem.map { "\(database.name) does not follow: \($0)" }
         }
+        if findings.status.delay.isPaused {
+            report.warnings.append("this standby is paused, and its disk fills: martlet cluster resume ends that")
+        }
         report.complete(&status)
     }
 
@@ -124,6 +134,21 @@ package final class StandbyDatabases: ServerDatabases {
 
     /// No transaction commits here.
     package func settle(_ entries: [DatabaseEntry]) {}
+
+    // MARK: The delay
+
+    /// The users by which clients are served; nil if those are the stores'. Throws `.unavailable`.
+    var accountsInForce: Accounts? {
+        get throws(GraphError) { try enforced.withLock { $0 }.get() }
+    }
+
+    /// Returns once the command is in force and in the status. Its target may not be reached yet.
+    package func obey(_ command: Delay.Command) async throws(GraphError) {
+        let failure = await withCheckedContinuation { waiting in
+            connections.submit(command) { waiting.resume(returning: $0) }
+        }
+        if let failure { throw failure }
+    }
 
     // MARK: Bookmarks
 
@@ -139,14 +164,20 @@ package final class StandbyDatabases: ServerDatabases {
     func untilCatalog(asOf bookmark: Bookmark) async throws(GraphError) {
         let timeout = defaultDatabase.options.bookmarkTimeout
         let deadline = Instant.now + timeout
-        while !hasCatalog(asOf: bookmark) {
-            guard Instant.now < deadline, !Task.isCancelled else {
+        while true {
+            let next = findings.withLock { $0.catalogTransaction.next }
+            if hasCatalog(asOf: bookmark) { return }
+            let hasChanged = await withCheckedContinuation { waiting in
+                catalogWaits.add(next, timeout: deadline.milliseconds(since: .now)) { waiting.resume(returning: $0) }
+                // It may have been applied a moment ago.
+                catalogWaits.end(upTo: findings.withLock { $0.catalogTransaction })
+            }
+            guard hasChanged else {
                 throw GraphError(
                     .bookmarkTimeout,
                     "the databases and users of the bookmark did not reach this standby within \(timeout): try again or ask its primary"
                 )
             }
-            try? await Task.sleep(for: Self.lookInterval)
         }
     }
 
@@ -159,7 +190,7 @@ package final class StandbyDatabases: ServerDatabases {
         package let transaction: TransactionID?
         /// When the primary ordered that, in ms since 1970.
         package let orderedAt: Int64?
-        /// What the primary was last known to have beyond it.
+        /// What the primary was last known to have beyond it, with the transactions that waited for the delay.
         package let missingCount: UInt64
     }
 
@@ -179,6 +210,7 @@ package final class StandbyDatabases: ServerDatabases {
             throw GraphError(
                 .invalidRequest, "this standby is not promoted, because it cannot read its default database")
         }
+        try requireChosenEnd()
         try setup.record.change { $0.isPromoted = true }
         stopFollowing(forGood: true)
         let known = status.databases
@@ -187,7 +219,7 @@ package final class StandbyDatabases: ServerDatabases {
             return Reached(
                 name: database.name, transaction: store?.applied.transactionID,
                 orderedAt: store.map(\.appliedWallClockMilliseconds).flatMap { $0 > 0 ? $0 : nil },
-                missingCount: known[database.id]?.lagTransactions ?? 0)
+                missingCount: known[database.id].map { $0.lagTransactions &+ $0.waitingCount } ?? 0)
         }
         for database in reached {
             let end = database.transaction.map { "ends with \($0)" } ?? "has no store"
@@ -195,5 +227,21 @@ package final class StandbyDatabases: ServerDatabases {
         }
         setup.onPromotion()
         return reached
+    }
+
+    /// A promotion keeps what is served. Where transactions wait, an operator has to have said that this is the end.
+    private func requireChosenEnd() throws(GraphError) {
+        let status = status
+        if status.waitingCount > 0, !status.delay.isPaused {
+            throw GraphError(
+                .invalidRequest,
+                "this standby is not promoted, because \(status.waitingCount) transactions wait for its delay. Apply them with `martlet cluster resume --to-end`, or leave them out with `martlet cluster pause`"
+            )
+        }
+        guard status.isApplying else { return }
+        throw GraphError(
+            .invalidRequest,
+            "this standby is not promoted, because it has not reached its target: wait for that, or run `martlet cluster pause`"
+        )
     }
 }

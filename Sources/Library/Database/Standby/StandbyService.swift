@@ -83,6 +83,10 @@ package final class StandbyService: Sendable {
             guard let site = links.site else {
                 throw GraphError(.unavailable, "this server has not opened its databases: try again")
             }
+            if site.hasDelay {
+                throw GraphError(
+                    .invalidRequest, "this standby has a delay, and would pass revocations on late: follow its primary")
+            }
             links.lastNumber += 1
             let number = links.lastNumber
             let loop = SourceLoop(channel, site)

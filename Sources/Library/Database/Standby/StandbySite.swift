@@ -1,6 +1,7 @@
 internal import FileSystem
 internal import GraphModel
 internal import Reconciliation
+internal import Standby
 internal import Storage
 
 /// The databases of a standby, as the primary's catalog names them. Carries out what the ``Reconciler`` says. Used by one thread
@@ -9,6 +10,8 @@ final class StandbySite: DatabaseSite {
     private struct Open {
         let pipeline: StandbyDatabase
         let entry: DatabaseEntry
+        /// See ``NewestAdministration/upcoming(after:)``. Clients cannot name it.
+        let isUpcoming: Bool
         let openedAt: Instant = .now
         var offered: OfferedDatabase?
     }
@@ -27,8 +30,10 @@ final class StandbySite: DatabaseSite {
     private var reconciler: Reconciler = Reconciler()
     private var foreignStores: [String] = []
     private var retriedAt: Instant = .now
+    /// That of `system`, at a standby with a delay.
+    var newest: NewestAdministration?
     /// Is called before a database closes.
-    var endCopy: (DatabaseID) -> Void = { _ in }
+    var willClose: (DatabaseID) -> Void = { _ in }
 
     /// Opens the store of `system`, if there is one.
     init(
@@ -71,6 +76,9 @@ final class StandbySite: DatabaseSite {
         return [(.default, defaultDatabase.name, home), (.system, DatabaseName.system, system)] + created
     }
 
+    /// Whether clients can name it.
+    func serves(_ id: DatabaseID) -> Bool { open[id]?.isUpcoming != true }
+
     /// Makes passes until the databases are as the catalog says. With `.all` it makes one, which also removes some files.
     func reconcile(_ scope: Reconciler.Scope) -> (report: DatabaseReport, error: GraphError?) {
         if registry.system == nil, system.store != nil { _ = Database(system, beside: defaultDatabase, as: .system) }
@@ -92,15 +100,17 @@ final class StandbySite: DatabaseSite {
 
     private func observe() -> SiteState {
         // The catalog is empty until `system` is here.
-        var state = SiteState(
-            registry.catalog, at: .zero, layout: directories.layout, now: now, wallClock: hosting.clock())
+        var catalog = registry.catalog
+        // No database of the catalog can have the name of an upcoming one.
+        for entry in newest?.upcoming(after: catalog) ?? [] { try? catalog.set(entry) }
+        var state = SiteState(catalog, at: .zero, layout: directories.layout, now: now, wallClock: hosting.clock())
         state.defaultNames = registry.defaultNames
         state.mayChangeCatalog = false
         state.isStandby = true
         state.open = open.mapValues { open in
             var database = OpenDatabase(open.entry, openedAt: open.openedAt)
             database.startedAt = open.openedAt
-            database.isOffered = open.offered != nil
+            database.isOffered = open.offered != nil || open.isUpcoming
             database.hasStore = open.pipeline.store != nil
             return database
         }
@@ -123,9 +133,10 @@ final class StandbySite: DatabaseSite {
         case .close(let id, let reason): close(id, because: reason)
         case .open(let entry):
             let pipeline = try Self.open(entry.id, named: entry.name, of: primary, directories, hosting)
-            open[entry.id] = Open(pipeline: pipeline, entry: entry)
+            let isUpcoming = registry.catalog[entry.id]?.state != .online
+            open[entry.id] = Open(pipeline: pipeline, entry: entry, isUpcoming: isUpcoming)
         case .offer(let entry):
-            guard let pipeline = open[entry.id]?.pipeline else { return }
+            guard let pipeline = open[entry.id]?.pipeline, serves(entry.id) else { return }
             open[entry.id]?.offered = OfferedDatabase(pipeline, as: entry, beside: defaultDatabase, hosting)
         case .confirmCatalog: setAccess()
         case .note(let level, let line): hosting.note(level, line)
@@ -146,7 +157,7 @@ final class StandbySite: DatabaseSite {
 
     private func close(_ id: DatabaseID, because reason: GraphError) {
         guard let closing = open.removeValue(forKey: id) else { return }
-        endCopy(id)
+        willClose(id)
         if let offered = closing.offered { offered.withdraw(because: reason) } else { closing.pipeline.closeBlocking() }
         hosting.note(.info, "\(closing.entry.name): the database is closed")
     }

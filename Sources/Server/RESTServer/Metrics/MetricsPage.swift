@@ -39,7 +39,8 @@ struct MetricsPage: Sendable {
                 time: standby.lag
             )
         }
-        if let own = StandbyFields.Own(databases) {
+        let own = StandbyFields.Own(databases)
+        if let own {
             lags.append(("standby=\"\(own.name)\",side=\"standby\"", own.status.lagTransactions, own.lag))
         }
         page.head(
@@ -49,6 +50,16 @@ struct MetricsPage: Sendable {
         page.head("martlet_standby_lag_seconds", "gauge", "How old a commit of the primary may be that a standby lacks")
         for lag in lags {
             page.text += "martlet_standby_lag_seconds{\(lag.labels)} \(Double(lag.time.rawValue) / 1000)\n"
+        }
+        page.head(
+            "martlet_standby_waiting_seconds", "gauge", "How old the oldest transaction is that a standby delays")
+        if let own {
+            let seconds = Double(own.waitingTime.rawValue) / 1000
+            page.text += "martlet_standby_waiting_seconds{standby=\"\(own.name)\"} \(seconds)\n"
+        }
+        page.head("martlet_standby_paused", "gauge", "1 while an operator has paused a standby")
+        if let own {
+            page.line("martlet_standby_paused", "standby=\"\(own.name)\"", own.status.delay.isPaused ? 1 : 0)
         }
     }
 

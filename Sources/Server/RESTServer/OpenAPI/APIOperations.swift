@@ -311,6 +311,11 @@ enum APIOperations {
         "POST /db/manage/server/ha/promote": APIOperation(
             "Makes a standby a primary of its own, and says how far its databases had come", body: "Promotion",
             .json("Object")),
+        "POST /db/manage/server/ha/pause": APIOperation(
+            "Has a standby with a delay apply nothing more, and returns its status", .json("Object")),
+        "POST /db/manage/server/ha/resume": APIOperation(
+            "Has a standby go on with its delay, or apply up to a target and pause there", body: "StandbyTarget",
+            .json("Object")),
         "POST /db/manage/server/ha/forget-standby": APIOperation(
             "Has this server keep no more log for a standby", body: "ForgottenStandby", .json("Object")),
         "POST /db/manage/server/ha/claim": APIOperation(

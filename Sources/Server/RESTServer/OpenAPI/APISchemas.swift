@@ -231,6 +231,10 @@ enum APISchemas {
             #"{"type": "object", "required": ["id", "held"], "properties": {"id": {"type": "integer", "minimum": 0}, "held": {"type": "boolean"}}}"#
         ),
         ("Promotion", #"{"type": "object", "required": ["detach"], "properties": {"detach": {"const": true}}}"#),
+        (
+            "StandbyTarget",
+            #"{"type": "object", "additionalProperties": false, "properties": {"to_end": {"const": true}, "to_time_ms": {"type": "integer", "minimum": 0}, "to_tx": {"type": "integer", "minimum": 0}, "database": {"type": "string"}}}"#
+        ),
         ("ForgottenStandby", #"{"type": "object", "required": ["name"], "properties": {"name": {"type": "string"}}}"#),
         (
             "Claim",

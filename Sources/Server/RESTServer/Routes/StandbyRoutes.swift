@@ -3,6 +3,7 @@ internal import FileSystem
 internal import GraphModel
 internal import HTTPServer
 internal import JSON
+internal import Standby
 
 /// What operators ask of a standby, and of its primary.
 struct StandbyRoutes: Sendable {
@@ -18,7 +19,48 @@ struct StandbyRoutes: Sendable {
 
     func add(to table: inout RouteTable) {
         table.add("/db/manage/server/ha/promote", [(.post, .operate, .own(promote))])
+        table.add("/db/manage/server/ha/pause", [(.post, .operate, .own(pause))])
+        table.add("/db/manage/server/ha/resume", [(.post, .operate, .own(resume))])
         table.add("/db/manage/server/ha/forget-standby", [(.post, .operate, .own(forget))])
+    }
+
+    private func standby() throws(GraphError) -> StandbyDatabases {
+        guard let standby = database.context.databases.ofStandby else {
+            throw GraphError(.invalidRequest, "this server is no standby: it has no \"standby\" in /hastatus")
+        }
+        return standby
+    }
+
+    private func pause(_ call: Call) async throws(GraphError) -> Answer { try await obey(.pause, call) }
+
+    /// `{}`, or one target.
+    private func resume(_ call: Call) async throws(GraphError) -> Answer {
+        let body = try await call.parsedMap()
+        let command: Delay.Command
+        // A key that is misspelt must not let the standby run past its target.
+        switch (body.entries.count, body["to_end"], body["to_time_ms"], body["to_tx"], body["database"]) {
+        case (0, _, _, _, _): command = .resume
+        case (1, .boolean(true)?, _, _, _): command = .applyReceived
+        case (1, _, .integer(let time)?, _, _) where time >= 0: command = .applyUpToTime(time)
+        case (1, _, _, .integer(let number)?, _) where number >= 0:
+            command = .applyUpTo(TransactionID(UInt64(number)), in: .default)
+        case (2, _, _, .integer(let number)?, .string(let name)?) where number >= 0:
+            let id = try database.context.databases.resolve(name.text).id
+            command = .applyUpTo(TransactionID(UInt64(number)), in: id)
+        default:
+            throw GraphError(
+                .invalidRequest,
+                #"send {}, {"to_end": true}, {"to_time_ms": ms since 1970}, or {"to_tx": number, "database": name}"#)
+        }
+        return try await obey(command, call)
+    }
+
+    private func obey(_ command: Delay.Command, _ call: Call) async throws(GraphError) -> Answer {
+        try await standby().obey(command)
+        let own = StandbyFields.Own(database.context.databases)
+        return call.json(.ok) { json in
+            if let own { json.object(own, StandbyFields.own) } else { json.null() }
+        }
     }
 
     /// `{"detach": true}`
@@ -28,10 +70,7 @@ struct StandbyRoutes: Sendable {
                 .invalidRequest,
                 "the former primary goes on taking writes, beside this server: say so with {\"detach\": true}")
         }
-        guard let standby = database.context.databases.ofStandby else {
-            throw GraphError(.invalidRequest, "this server is no standby: it has no \"standby\" in /hastatus")
-        }
-        let databases = try await standby.detach()
+        let databases = try await standby().detach()
         return call.json(.ok) { json in
             json.beginObject()
             json.key("databases")

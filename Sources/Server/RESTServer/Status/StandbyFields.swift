@@ -18,6 +18,12 @@ enum StandbyFields {
         }
 
         var lag: Milliseconds { status.lag(at: now) }
+
+        /// How old the oldest transaction is that waits for the delay.
+        var waitingTime: Milliseconds {
+            let wallClock = wallClockMilliseconds()
+            return status.databases.values.map { $0.waitingTime(wallClock: wallClock) }.max() ?? 0
+        }
     }
 
     private typealias Followed = (database: FollowerStatus.Database, now: Instant)
@@ -28,8 +34,12 @@ enum StandbyFields {
         .text("name", "What its primary calls it") { $0.name },
         .number("lag_tx", "Transactions of all databases that it knows of and lacks") { $0.status.lagTransactions },
         .number("lag_ms", meaningOfLag + ", in any database") { $0.lag.rawValue },
+        .number("delay_ms", "Its `ha.standby_delay`") { $0.status.delay.length.rawValue },
+        .flag("paused", "Whether `martlet cluster pause` or a target holds it") { $0.status.delay.isPaused },
+        .flag("applying", "Whether some transaction that waits is due, or before the target") { $0.status.isApplying },
+        .number("waiting_tx", "Transactions of all databases that it has and delays") { $0.status.waitingCount },
         .list("primary", "The members in `ha.standby_of`", source) { $0.status.sources },
-        .list("databases", "Those that are online at the primary", followed) { own in
+        .list("databases", "Those that are online at the primary, or as of the delay", followed) { own in
             own.status.databases.sorted { $0.key < $1.key }.map { ($0.value, own.now) }
         },
     ]
@@ -50,10 +60,16 @@ enum StandbyFields {
 
     private static let followed: [JSONField<Followed>] = [
         .text("name", "The name of the database") { $0.database.name },
-        .text("state", "`following`, `copying` or `waiting`") { $0.database.state.rawValue },
+        .text("state", "`following`, `copying`, `waiting`, or `closed` at the primary") { $0.database.state.rawValue },
         .text("source", "The member from which it comes") { $0.database.source },
-        .number("applied_tx", "Its last transaction here; null while it has no store") {
+        .number("applied_tx", "The last transaction that clients see; null while it has no store") {
             $0.database.applied?.rawValue
+        },
+        .number("received_tx", "The last one on the disk; later than that only with a delay") {
+            $0.database.received?.rawValue
+        },
+        .text("next_time", "When the primary ordered the first transaction that waits") {
+            $0.database.waiting.map { timestampText($0.firstOrderedAt) }
         },
         .number("lag_tx", "Transactions that it knows of and lacks") { $0.database.lagTransactions },
         .number("lag_ms", meaningOfLag) { $0.database.lag.value(at: $0.now).rawValue },

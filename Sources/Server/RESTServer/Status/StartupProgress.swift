@@ -36,7 +36,7 @@ final class StartupProgress: Sendable {
     }
 
     private static func counts(_ status: DatabaseStatus) -> Bool {
-        if status.isStandby { return status.isReadable && !status.isCutOff && status.lag <= lagMaximum }
+        if status.isStandby { return status.isReadable && !status.isCutOff && status.lagOfLink <= lagMaximum }
         guard status.mode == .ha else { return true }
         guard let own = status.members.first(where: { $0.id == status.serverID }) else { return false }
         let follows = status.isReadable && status.role != .pending && status.lag <= lagMaximum

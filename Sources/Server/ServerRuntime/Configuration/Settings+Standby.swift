@@ -23,12 +23,17 @@ extension Settings {
         "ha.standby_plain_text", default: "false", allowed: "true or false",
         "Whether a standby follows without TLS, as it must for a primary without a secret or certificates",
         parse: Parse.boolean)
+    static let standbyDelay: Setting<Milliseconds> = Setting<Milliseconds>(
+        "ha.standby_delay", default: "0", allowed: "a duration",
+        "How long a standby keeps each transaction on its disk before it applies it. Revocations do not wait",
+        parse: Parse.duration)
     static let standbyKeepSize: Setting<UInt64> = Setting<UInt64>(
         "ha.standby_keep_size", default: "4G", allowed: "bytes, or with k, M, G",
         "At a primary: how much log each database keeps for a standby that is behind, whatever keep_logical_logs says",
         parse: Parse.byteCount)
 
     static let ofStandbys: [SettingKey] = [
-        standbyOf.key, standbyName.key, standbySecretFile.key, standbyPlainText.key, standbyKeepSize.key,
+        standbyOf.key, standbyName.key, standbySecretFile.key, standbyPlainText.key, standbyDelay.key,
+        standbyKeepSize.key,
     ]
 }

@@ -57,7 +57,7 @@ public enum DatabaseFactories {
     /// The one that `org.neo4j.server.database.mode` names.
     public static let configured: DatabaseFactory = { configuration, logger throws(GraphError) in
         if let record = try configuration.standbyRecord() { return try await standby(record, configuration, logger) }
-        if let warning = configuration.warningOfPromotion { logger.warning(warning) }
+        try completePromotion(configuration, logger)
         switch configuration.value(Settings.mode) {
         case .single: return try await single(configuration, logger)
         case .ha:

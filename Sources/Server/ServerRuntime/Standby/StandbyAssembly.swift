@@ -14,6 +14,13 @@ extension DatabaseFactories {
     {
         let location = configuration.path(Settings.location)
         let addresses = configuration.value(Settings.standbyOf) ?? []
+        let delay = configuration.value(Settings.standbyDelay)
+        if record.isPaused, delay == 0 {
+            throw GraphError(
+                .configuration,
+                "\(Settings.standbyDelay.name) is 0, and this standby is paused: it would apply all that waits. Set it again, and run `martlet cluster resume` first"
+            )
+        }
         let dialer = BackupDialer(security: try configuration.securityForPrimary(logger))
         let primary = PrimaryReference(addresses.map(\.description))
         let home = try StandbyDatabase(
@@ -28,11 +35,26 @@ extension DatabaseFactories {
         }
         var setup = StandbyDatabases.Setup(name: configuration.standbyName, of: primary, dialer, file)
         setup.mayFollowLogins = configuration.value(Settings.authEnabled) || configuration.isSet(Settings.authEnabled)
+        setup.delay = delay
         logger.info("this server is the standby \(setup.name) of \(primary.addresses.joined(separator: ", "))")
         var assembly = try await withBackups(home, configuration, logger)
         assembly.standby = (home, setup)
         assembly.untilServing = { await home.untilReadable() }
         return assembly
+    }
+
+    /// For a server that is no standby, before it opens its stores.
+    static func completePromotion(_ configuration: Configuration, _ logger: Logger) throws(GraphError) {
+        let location = configuration.path(Settings.location)
+        guard try SideFile.read(beside: location)?.isPromoted == true else { return }
+        if configuration.value(Settings.standbyOf) != nil {
+            logger.warning("\(Settings.standbyOf.name) has no effect, because this server was promoted: remove it")
+        }
+        let remains = DelayRemains(beside: location, try configuration.storeFileSystem(), Store.Options(configuration))
+        {
+            logger.warning($0)
+        }
+        try remains.settle()
     }
 }
 
@@ -67,12 +89,6 @@ extension Configuration {
         throw GraphError(
             .configuration,
             "\(Settings.standbyOf.name): only `martlet server` can be a standby: run that, and connect to it")
-    }
-
-    /// For a server that has been promoted, and still names its former primary.
-    var warningOfPromotion: String? {
-        guard value(Settings.standbyOf) != nil else { return nil }
-        return "\(Settings.standbyOf.name) has no effect, because this server was promoted: remove it"
     }
 
     fileprivate var standbyName: String {

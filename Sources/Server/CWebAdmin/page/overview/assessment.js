@@ -36,6 +36,7 @@ export function assess(status, coordinatorCount, now = Date.now()) {
   if (!status.readable) note("bad", "This server answers no queries now.");
   if (status.mode === "HA") noteMembers(status, coordinatorCount, now, note);
   if (status.standby) noteLag("This standby", status.standby, note);
+  if (status.standby?.delay_ms) noteDelay(status.standby, note);
   for (const standby of status.standbys ?? []) noteLag(`The standby ${standby.name}`, standby, note);
 
   notes.sort((a, b) => gravity[b.level] - gravity[a.level]);
@@ -51,6 +52,13 @@ export function assess(status, coordinatorCount, now = Date.now()) {
 function noteLag(subject, { lag_tx, lag_ms }, note) {
   const level = lag_ms > standbyLagMaximum ? "warning" : "good";
   note(level, `${subject} is behind by ${count(lag_tx, "transaction")}, and ${duration(lag_ms)} at most.`);
+}
+
+function noteDelay({ delay_ms, waiting_tx }, note) {
+  note(
+    "good",
+    `It delays each transaction by ${duration(delay_ms)}, and has ${count(waiting_tx, "transaction")} waiting.`,
+  );
 }
 
 function headline(status, level) {
