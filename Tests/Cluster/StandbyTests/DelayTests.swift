@@ -71,9 +71,16 @@ import Testing
     }
 
     @Test func aDamagedQueueIsSetAsideAndItsRevocationsStay() throws {
-        let delayed = try filled()
-        let name = try #require(try disk.list("standby.delayed").first)
-        try disk.open("standby.delayed/" + name, .readWrite).write([0xFF, 0xFF], at: 200)
+        // The simulated disk renames no directory.
+        let scratch = try ScratchDirectory(for: "delay")
+        defer { scratch.remove() }
+        let disk = POSIXFileSystem()
+        let store = try store.copy(to: scratch.path + "/standby", on: disk)
+        defer { store.close() }
+        let delayed = DelayedEntries(Delay(length: Self.length))
+        #expect(try delayed.take(records, of: .system, store))
+        let name = try #require(try disk.list(store.directory + ".delayed").first)
+        try disk.open(store.directory + ".delayed/" + name, .readWrite).write([0xFF, 0xFF], at: 200)
         let error = #expect(throws: GraphError.self) { try applyDue(delayed, to: store, at: 100_000) }
         #expect(error?.message.contains("standby.damaged-delayed-") == true)
         #expect(try received(delayed, store) == 0)

@@ -145,11 +145,14 @@ final class LinkSimulation {
         }
     }
 
-    /// The lag is never told shorter than it is, but for the way of one message.
+    /// The lag is never told shorter than it is, but for the way of one message. A store without a transaction has no time
+    /// to go by after a start.
     private func checkLag() throws {
         let slack = SimulatedStandby.delayMaximum + 2 * Self.tick.rawValue
         for (id, database) in standby.status.databases {
-            guard let received = database.received, let lacked = histories[id]?[received.next] else { continue }
+            guard let received = database.received, received > .zero, let lacked = histories[id]?[received.next] else {
+                continue
+            }
             let told = database.lag.value(at: now).rawValue
             guard told + slack < now.milliseconds(since: lacked.time).rawValue else { continue }
             throw Violation(

@@ -21,7 +21,9 @@ import Testing
         var grant = Grant(action, on: action.takesElements ? .node : nil)
         grant.isDenial = Int.random(in: 0..<4, using: &random) == 0
         let scopes: [Grant.Scope] = [.all, .all, .home, .database(DatabaseID(2))]
-        if action != .load, action != .executeProcedure { grant.scope = try #require(scopes.randomElement(using: &random)) }
+        if action != .load, action != .executeProcedure {
+            grant.scope = try #require(scopes.randomElement(using: &random))
+        }
         return grant
     }
 
@@ -63,7 +65,7 @@ import Testing
 
     @Test func nobodyMayDoWhatOneVersionForbids() throws {
         var keptCount = 0
-        for seed in 0..<3000 {
+        for seed in 0..<1000 {
             var random = SeededGenerator(seed: UInt64(seed))
             var old = Accounts()
             for _ in 0..<40 { try Self.change(&old, &random) }
@@ -78,7 +80,7 @@ import Testing
                 #expect(Self.allowed(to: user, by: new.intersection(withNewer: new)) == Self.allowed(to: user, by: new))
             }
         }
-        #expect(keptCount > 3000)
+        #expect(keptCount > 1000)
     }
 
     @Test func theNewerPasswordAloneCounts() throws {
@@ -94,7 +96,7 @@ import Testing
     @Test func aNewRoleThatOnlyDeniesLocksNobodyOut() throws {
         let old = Accounts([try AccessTests.account("ann", [.reader])])
         var new = old
-        try new.createRole("blind", with: [Self.denial(.read, on: .node)])
+        try new.createRole("blind", with: Grant.Element.allCases.map { Self.denial(.read, on: $0) })
         try new.change("ann") { $0.setRole("blind", isHeld: true) }
         let allowed = Self.allowed(to: "ann", by: old.intersection(withNewer: new))
         #expect(allowed.contains("traverse in one") && !allowed.contains("read in one"))

@@ -20,6 +20,8 @@ package struct DelayQueue {
     private var front: ArraySlice<LogRecord> = []
     /// The last entry that is on the disk, here or in the store.
     private(set) var received: LogPosition
+    /// When the primary ordered that, in ms since 1970; 0 if that is not known.
+    private(set) var receivedOrderedAt: Int64
     /// nil for a database that does not have the users.
     package private(set) var newest: NewestAdministration?
 
@@ -31,6 +33,7 @@ package struct DelayQueue {
         self.newest = newest
         storeID = store.storeID
         received = store.applied
+        receivedOrderedAt = store.appliedWallClockMilliseconds
         archive = Self.archive(in: store.directory + Self.suffix, fileSystem)
         try archive.resume()
         guard let last = archive.last, last.transactionID > received.transactionID else { return }
@@ -42,6 +45,7 @@ package struct DelayQueue {
             }
         }
         received = last
+        receivedOrderedAt = try archive.search(for: .max)?.time ?? receivedOrderedAt
     }
 
     private static func archive(in directory: String, _ fileSystem: any FileSystem) -> LogArchive {
@@ -67,6 +71,7 @@ package struct DelayQueue {
         }
         defer { received = archive.last ?? received }
         try archive.append(records)
+        receivedOrderedAt = records.last?.wallClockMilliseconds ?? receivedOrderedAt
     }
 
     /// The next entries after the store's position: some that are due, or else the first one. Empty if none waits.

@@ -40,7 +40,7 @@ package final class DelayedEntries {
             defer { open[id]?.queue = queue }
             return try body(&queue)
         } catch  where error.code == .corrupt || error.code == .logPruned || error.code == .foreignStore {
-            salvaged[id] = open.removeValue(forKey: id)?.queue?.newest
+            salvaged[id] = open.removeValue(forKey: id)?.queue?.newest ?? salvaged[id]
             guard Self.hasFiles(beside: store) else { throw error }
             let aside = try DelayQueue.setAside(besideStoreAt: store.directory, as: "damaged-delayed", store.fileSystem)
             throw GraphError(
@@ -100,6 +100,7 @@ package final class DelayedEntries {
             return
         }
         held.position = queue.received
+        held.orderedAt = queue.receivedOrderedAt
         held.waiting = WaitingEntries(
             after: store.applied.transactionID, firstOrderedAt: first.wallClockMilliseconds,
             isDue: isDue(first, of: id, wallClock: wallClock))
