@@ -339,7 +339,7 @@ targets += [
         ["GraphModel", "FileSystem", "Security", "Storage", "Coordination", "Replication", "TestSupport"]),
     tests(
         "Cluster/StandbyTests",
-        ["GraphModel", "FileSystem", "Security", "Storage", "Standby", "Simulation", "TestSupport"]),
+        ["GraphModel", "FileSystem", "Security", "Storage", "Coordination", "Standby", "Simulation", "TestSupport"]),
     tests(
         "Cluster/SimulationTests",
         ["GraphModel", "FileSystem", "Storage", "Replication", "Simulation", "TestSupport"],

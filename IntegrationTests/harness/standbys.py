@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import queue
 import socket
 import threading
@@ -83,6 +84,23 @@ def _end(one: socket.socket) -> None:
         one.shutdown(socket.SHUT_RDWR)
 
 
+def _link_to(
+    primary: Instance | list[Instance], round_trip: float
+) -> tuple[list[Distance], dict[str, object], str | None]:
+    """A distance for each member of the primary, the settings of a standby that uses them, and the password."""
+    members = primary if isinstance(primary, list) else [primary]
+    distances = [Distance(member.backup, round_trip) for member in members]
+    settings: dict[str, object] = {"ha.standby_of": ",".join(f"127.0.0.1:{one.port}" for one in distances)}
+    settings["ha.standby_name"] = "far"
+    if members[0].password:
+        settings["dbms.security.auth_enabled"] = "true"
+        secret = primary.secret if isinstance(primary, Members) else members[0].store + ".secret"
+        settings["ha.standby_secret_file"] = secret
+    else:
+        settings["ha.standby_plain_text"] = "true"
+    return distances, settings, members[0].password
+
+
 class Standby(Instance):
     """Follows a primary through one `Distance` for each member. Its clients log in if those of the primary do."""
 
@@ -94,18 +112,9 @@ class Standby(Instance):
         round_trip: float = 0,
         program: str = PROGRAM,
     ) -> None:
-        members = primary if isinstance(primary, list) else [primary]
-        self.distances = [Distance(member.backup, round_trip) for member in members]
-        own: dict[str, object] = {"ha.standby_of": ",".join(f"127.0.0.1:{one.port}" for one in self.distances)}
-        own["ha.standby_name"] = "far"
-        if members[0].password:
-            own["dbms.security.auth_enabled"] = "true"
-            secret = primary.secret if isinstance(primary, Members) else members[0].store + ".secret"
-            own["ha.standby_secret_file"] = secret
-        else:
-            own["ha.standby_plain_text"] = "true"
+        self.distances, own, password = _link_to(primary, round_trip)
         super().__init__(program, directory, own | dict(settings or {}))
-        self.password = members[0].password
+        self.password = password
 
     def status(self) -> dict[str, Any]:
         """Its `/hastatus`; empty while it does not say."""
@@ -133,5 +142,65 @@ class Standby(Instance):
 
     def __exit__(self, *_: object) -> None:
         self.end()
+        for distance in self.distances:
+            distance.close()
+
+
+class StandbyMembers(Members):
+    """A standby of three members. With logins they have a secret of their own."""
+
+    def __init__(
+        self,
+        primary: Instance | list[Instance],
+        directory: str,
+        settings: Mapping[str, object] | None = None,
+        round_trip: float = 0,
+        first_id: int = 1,
+    ) -> None:
+        os.makedirs(directory, exist_ok=True)
+        self.distances, own, self.password = _link_to(primary, round_trip)
+        if self.password:
+            own["martlet.security.secret_file"] = self.secret = f"{directory}/cluster.secret"
+            with open(self.secret, "w") as file:
+                file.write(os.urandom(24).hex())
+        super().__init__(PROGRAM, directory, own | dict(settings or {}))
+        for number, member in enumerate(self, first_id):
+            member.configure({"ha.server_id": number})
+
+    def add(self) -> Instance:
+        member: Instance = super().add()
+        member.password = self.password
+        return member
+
+    @property
+    def byte_count(self) -> int:
+        """What has crossed the distance from the primary."""
+        return sum(distance.byte_count for distance in self.distances)
+
+    def cut(self) -> None:
+        for distance in self.distances:
+            distance.cut()
+
+    def heal(self) -> None:
+        for distance in self.distances:
+            distance.heal()
+
+    def leader(self) -> Instance:
+        def leads(member: Instance) -> bool:
+            with contextlib.closing(member.connect()) as connection:
+                code, text = connection.ask("/hastatus")
+            standby = json.loads(text).get("standby") if code == 200 else None
+            return bool(standby and standby["leader"] == member.settings["ha.server_id"])
+
+        leader: Instance = until("one leads", lambda: [member for member in self if leads(member)])[0]
+        return leader
+
+    def whole(self) -> "StandbyMembers":
+        for member in self:
+            member.ready()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        super().__exit__()
         for distance in self.distances:
             distance.close()

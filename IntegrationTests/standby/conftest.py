@@ -56,13 +56,15 @@ class Client:
 
 
 def command(*words, server=None, code=0):
-    """What the program prints."""
+    """What the program prints. Without a code it may fail, and then prints nothing."""
     if server:
         words += ("--from", f"127.0.0.1:{server.http}")
     login = {"NEO4J_USERNAME": "neo4j", "NEO4J_PASSWORD": server.password} if server and server.password else {}
     done = subprocess.run(
         [PROGRAM, *map(str, words)], capture_output=True, text=True, env=os.environ | login, timeout=200
     )
+    if code is None:
+        return "" if done.returncode else done.stdout
     assert done.returncode == code, done.stdout + done.stderr
     return done.stdout + done.stderr
 
@@ -86,7 +88,10 @@ def start(tmp_path):
             directory = tmp_path / (name or ("standby" if of else "primary"))
             directory.mkdir(exist_ok=True)
             settings = QUICK | (settings or {})
-            made = Standby(of, str(directory), settings) if of else kind(PROGRAM, str(directory), settings, password)
+            if of:
+                made = (Standby if kind is Instance else kind)(of, str(directory), settings)
+            else:
+                made = kind(PROGRAM, str(directory), settings, password)
             return stack.enter_context(made)
 
         yield start

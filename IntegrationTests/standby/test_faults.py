@@ -1,6 +1,7 @@
 """Writers at a cluster, while its members, the standby and the links between them fail.
 
-MARTLET_SEED chooses the faults, and MARTLET_ROUNDS how many there are.
+MARTLET_SEED chooses the faults, and MARTLET_ROUNDS how many there are. MARTLET_STANDBYS=server,cluster also tries a standby
+of three members.
 """
 
 import lzma
@@ -14,7 +15,7 @@ import pytest
 from conftest import PASSWORD, QUICK, Client, Refused, status
 from harness import Instance, Members, until
 from harness.shared import SHARED, missing
-from harness.standbys import Standby
+from harness.standbys import Standby, StandbyMembers
 
 DATABASES = ["neo4j", "sales"]
 # Each commit counts up, and adds the node of that number. So a state without a gap is a prefix. Without a constraint,
@@ -28,15 +29,17 @@ SMALL_LOGS = {
 }
 
 
-def test_each_state_of_the_standby_is_a_prefix(start):
+@pytest.mark.parametrize("kind", os.environ.get("MARTLET_STANDBYS", "server").split(","))
+def test_each_state_of_the_standby_is_a_prefix(start, kind):
     chance = random.Random(int(os.environ.get("MARTLET_SEED", "1")))
     members = start(Members, SMALL_LOGS | {"ha.standby_keep_size": "8M"}, PASSWORD)
     Client().run(members.master(), "CREATE DATABASE sales", "system")
     for database in DATABASES:
         Client().run(members.master(), "CREATE (:Counter {n: 0})", database)
-    standby = start(of=members, settings=SMALL_LOGS)
+    standby = start(StandbyMembers if kind == "cluster" else Standby, of=members, settings=SMALL_LOGS)
+    servers = standby if kind == "cluster" else [standby]
     has_ended = threading.Event()
-    seen = dict.fromkeys(DATABASES, 0)
+    seen = {(server, database): 0 for server in servers for database in DATABASES}
 
     def write(database):
         while not has_ended.wait(0.002):
@@ -45,10 +48,10 @@ def test_each_state_of_the_standby_is_a_prefix(start):
             except (Refused, AssertionError):
                 has_ended.wait(0.05)
 
-    def has_moved_on(database, before):
-        [[count, distinct_count, last]] = Client().run(standby, STATE, database)
-        assert seen[database] <= count == distinct_count == last
-        seen[database] = count
+    def has_moved_on(place, before):
+        [[count, distinct_count, last]] = Client().run(place[0], STATE, place[1])
+        assert seen[place] <= count == distinct_count == last
+        seen[place] = count
         return count > before
 
     def restart(server):
@@ -62,7 +65,7 @@ def test_each_state_of_the_standby_is_a_prefix(start):
         standby.heal()
 
     faults = [
-        lambda: restart(standby),
+        lambda: restart(chance.choice(servers)),
         lambda: restart(members.master()),
         cut_for_a_while,
         lambda: restart(members.slave()),
@@ -72,18 +75,16 @@ def test_each_state_of_the_standby_is_a_prefix(start):
         try:
             for number in range(int(os.environ.get("MARTLET_ROUNDS", "3"))):
                 (faults[number] if number < 3 else chance.choice(faults))()
-                for database in DATABASES:
-                    before = seen[database]
-                    until(
-                        "the standby moves on", lambda database=database, before=before: has_moved_on(database, before)
-                    )
+                for place, before in list(seen.items()):
+                    until("the standby moves on", lambda place=place, before=before: has_moved_on(place, before))
         finally:
             has_ended.set()
     for writer, database in zip(writers, DATABASES):
         writer.result()
         client = Client()
         client.run(members.master(), NEXT, database)
-        assert client.run(standby, STATE, database) == client.run(members.master(), STATE, database)
+        for server in servers:
+            assert client.run(server, STATE, database) == client.run(members.master(), STATE, database)
 
 
 def test_a_primary_of_the_last_release_is_named(tmp_path):

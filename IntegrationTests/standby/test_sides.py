@@ -73,10 +73,10 @@ def test_settings_that_cannot_be_obeyed_are_refused(tmp_path):
     # Its own port, at which nothing else listens.
     server.configure({"ha.standby_of": f"127.0.0.1:{server.backup}"})
     assert "plain text" in refusal_to_start(server)
-    server.configure({"ha.standby_plain_text": "true", "org.neo4j.server.database.mode": "HA"})
-    assert "a standby is a single server" in refusal_to_start(server)
+    server.configure({"ha.standby_plain_text": "true", "ha.standby_name": "_member.1"})
+    assert "ha.standby_name" in refusal_to_start(server)
 
-    server.configure({"org.neo4j.server.database.mode": "SINGLE"})
+    server.configure({"ha.standby_name": "far"})
     try:
         server.start()
         until("it answers", lambda: server.connect().ask("/health")[0] == 200)

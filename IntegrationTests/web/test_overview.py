@@ -67,6 +67,10 @@ def test_states_are_told_in_words(cluster, open_page):
                     mode: 'SINGLE', readable: true, members: [], problem: 'No link', obstacle: { code: 'standby' },
                     standby: { lag_tx: 0, lag_ms: 120000 },
                 }),
+                text({
+                    ...status(member(1, 'slave'), member(2, 'unreachable', away)),
+                    standby: { lag_tx: 0, lag_ms: 30, leader: 1 },
+                }),
             ];
         }"""
     )
@@ -78,6 +82,11 @@ def test_states_are_told_in_words(cluster, open_page):
         ["This server answers no queries now."],
         ["The standby far is behind by 2 transactions, and 300 ms at most."],
         ["No link.", "This standby is behind by 0 transactions, and 2 min 0 s at most."],
+        [
+            "Member 2 is away.",
+            "Member 1 follows the primary, and the others follow it.",
+            "This standby is behind by 0 transactions, and 30 ms at most.",
+        ],
     ]
 
 

@@ -126,7 +126,9 @@ def soak() -> list[Stage]:
     groups = [
         suite("matrix", MARTLET_POINTS="all"),
         suite("answers", "--in-mode"),
-        suite("standby", "-k", "test_faults", MARTLET_ROUNDS="100", MARTLET_SEED="2"),
+        suite(
+            "standby", "-k", "test_faults", MARTLET_ROUNDS="100", MARTLET_SEED="2", MARTLET_STANDBYS="server,cluster"
+        ),
         suite("package"),
         suite("containers"),
         suite("kubernetes", "chart"),

@@ -21,13 +21,10 @@ struct FollowedDatabase {
 
     /// A member that is heard, and has the database.
     struct Candidate {
-        /// One that is further behind its master is a source only for want of another.
-        private static let ageMaximum: Milliseconds = 1000
-
         let source: Int
         let offer: Offer
 
-        var isFresh: Bool { offer.age.map { $0 <= Self.ageMaximum } ?? false }
+        var isFresh: Bool { offer.isFresh }
 
         func isWorse(than other: Candidate) -> Bool {
             guard isFresh == other.isFresh else { return other.isFresh }
@@ -149,10 +146,15 @@ struct FollowedDatabase {
     )
         -> Bool
     {
-        let isOwnFresh = candidates.contains { $0.source == source && $0.isFresh }
+        let own = candidates.first { $0.source == source }
+        let isOwnFresh = own?.isFresh == true
         let hasBetter = candidates.contains { other in
-            let hasMore = other.offer.released ?? .zero > held.position.transactionID
-            return other.source != source && other.isFresh && (hasMore || !isOwnFresh)
+            guard other.source != source else { return false }
+            let released = other.offer.released ?? .zero
+            let hasMore = released > held.position.transactionID
+            if other.isFresh { return hasMore || !isOwnFresh }
+            // Where none is in touch with a master, the standby still gets all that any of them has.
+            return hasMore && !isOwnFresh && released > own?.offer.applied ?? .zero
         }
         // While the store is busy, it is the standby that lets nothing come.
         dissatisfiedSince = hasBetter && !held.isBusy ? dissatisfiedSince ?? now : nil

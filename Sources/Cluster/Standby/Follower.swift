@@ -14,6 +14,8 @@ package import GraphModel
 /// 2. A member accepts a subscription only if its own log has the same chained checksum at the standby's position.
 /// 3. It sends only what it has applied, and the standby appends an entry only if that continues its chain.
 ///
+/// A member of a standby cluster is a source to the others in the same way (``StandbyGroup``).
+///
 /// A member releases entries only after the users that go with them (``ReleaseGate``). A copy waits for the same release.
 package struct Follower: Sendable {
     package struct Options: Sendable {
@@ -24,6 +26,8 @@ package struct Follower: Sendable {
         package let protocolVersion: UInt16
         /// Whether it may serve without logins what the primary serves only with them.
         package var mayFollowLogins: Bool = true
+        /// nil for a standby that is a single server.
+        package var memberID: MemberID?
 
         package init(name: String, addresses: [String], protocolVersion: UInt16) {
             self.name = name
@@ -35,7 +39,7 @@ package struct Follower: Sendable {
     /// Beside that of `system`, for which all others wait.
     private static let copyCountMaximum: Int = 2
 
-    private var members: PrimaryMembers
+    private var sources: Sources
     private var databases: [DatabaseID: FollowedDatabase] = [:]
     private var held: [DatabaseID: HeldDatabase] = [:]
     private var unproven: Set<DatabaseID>
@@ -43,17 +47,23 @@ package struct Follower: Sendable {
 
     /// - Parameter unproven: see ``StandbyRecord/unproven``.
     package init(_ options: Options, unproven: Set<DatabaseID>) {
-        members = PrimaryMembers(options)
+        sources = Sources(options)
         self.unproven = unproven
     }
 
+    /// The connections to keep.
+    package var links: [Link] { sources.dialled }
+
     // MARK: Events
 
-    package mutating func connected(to source: Int) { members.links[source] = PrimaryLink() }
+    /// For a member of a standby cluster. A single server always follows the primary.
+    package mutating func choose(_ choice: SourceChoice) { sources.choose(choice) }
+
+    package mutating func connected(to source: Int) { sources.links[source] = PrimaryLink() }
 
     /// Also for a connection that could not be made.
     package mutating func disconnected(from source: Int, reason: String) {
-        members.disconnect(source, reason: reason)
+        sources.disconnect(source, reason: reason)
         for id in databases.keys { databases[id]?.noteEndOfLink(to: source) }
     }
 
@@ -61,9 +71,9 @@ package struct Follower: Sendable {
         _ message: SourceMessage, from source: Int, now: Instant, into actions: inout [FollowerAction]
     ) {
         switch message {
-        case .profile(let profile): members.links[source]?.profile = profile
+        case .profile(let profile): sources.links[source]?.profile = profile
         case .progress(let wallClock, let changed, let gone):
-            members.links[source]?.noteProgress(changed, gone: gone, wallClock: wallClock, now: now)
+            sources.links[source]?.noteProgress(changed, gone: gone, wallClock: wallClock, now: now)
             markProgress(of: source, now: now)
         case .accepted(let id, let ticket):
             guard case .subscribed(source, ticket, let end, _)? = databases[id]?.stage else { return }
@@ -71,12 +81,12 @@ package struct Follower: Sendable {
             databases[id]?.stage = .subscribed(source: source, ticket: ticket, end: end, isAccepted: true)
             noteProof(of: id, &actions)
         case .entries(let id, let ticket, let records):
-            members.links[source]?.receivedByteCount += records.windowByteCount
+            sources.links[source]?.receivedByteCount += records.windowByteCount
             take(records, of: id, ticket: ticket, from: source, now: now, &actions)
         case .refused(let id, let ticket, let refusal, let reason):
             guard case .subscribed(source, ticket, _, _)? = databases[id]?.stage else { return }
             if refusal == .parted, unproven.insert(id).inserted { actions.append(.recordUnproven(unproven)) }
-            let text = Self.explanation(of: refusal, by: members.options.addresses[source], reason)
+            let text = Self.explanation(of: refusal, by: sources.address(of: source), reason)
             noteRefusal(refusal, by: source, of: id, text, now: now, &actions)
         }
     }
@@ -94,8 +104,8 @@ package struct Follower: Sendable {
             actions.append(.send(.unfollow(id), source: source))
         }
         // Without a source the cause is here, and no other member would do better.
-        let sources = databases[id]?.source.map { [$0] } ?? Array(members.options.addresses.indices)
-        for source in sources { noteRefusal(.unavailable, by: source, of: id, error.message, now: now, &actions) }
+        let suspects = databases[id]?.source.map { [$0] } ?? Array(sources.indices)
+        for source in suspects { noteRefusal(.unavailable, by: source, of: id, error.message, now: now, &actions) }
     }
 
     /// The copy is the store now.
@@ -112,12 +122,12 @@ package struct Follower: Sendable {
             guard record.previousChecksum == end.checksum, record.position.transactionID == end.transactionID.next
             else {
                 let error = GraphError(
-                    .network, "\(members.options.addresses[source]) has sent \(record.position) after \(end)")
+                    .network, "\(sources.address(of: source)) has sent \(record.position) after \(end)")
                 return failed(id, error, now: now, into: &actions)
             }
             end = record.position
         }
-        let isFresh = members.candidates(for: id, now: now).contains { $0.source == source && $0.isFresh }
+        let isFresh = sources.candidates(for: id, now: now).contains { $0.source == source && $0.isFresh }
         databases[id]?.stage = .subscribed(source: source, ticket: ticket, end: end, isAccepted: true)
         databases[id]?.noteEntries(fromFreshSource: isFresh)
         actions.append(.append(records, id))
@@ -125,7 +135,7 @@ package struct Follower: Sendable {
 
     /// Only a member that has accepted the standby's history can tell that it lacks nothing.
     private mutating func markProgress(of source: Int, now: Instant) {
-        for (id, offer) in members.links[source]?.offers ?? [:] {
+        for (id, offer) in sources.links[source]?.offers ?? [:] {
             guard databases[id]?.source == source, databases[id]?.isFollowing == true, let age = offer.age else {
                 continue
             }
@@ -169,20 +179,20 @@ package struct Follower: Sendable {
         _ held: [DatabaseID: HeldDatabase], now: Instant, wallClock: Int64, into actions: inout [FollowerAction]
     ) -> FollowerStatus {
         self.held = held
-        members.observe(ownStore: held[.default]?.storeID ?? .none, now: now, into: &actions)
+        sources.observe(ownStore: held[.default]?.storeID ?? .none, now: now, into: &actions)
         forgetClosed(&actions)
         for (id, database) in held.sorted(by: { $0.key < $1.key }) { plan(id, database, now: now, &actions) }
         let status = status(now: now, wallClock: wallClock)
         let busySources = Set(held.filter(\.value.isBusy).keys.compactMap { databases[$0]?.source })
         let positions = held.filter(\.value.hasStore).mapValues(\.position.transactionID)
-        members.answer(positions, lag: status.lag(at: now), withholding: busySources, now: now, into: &actions)
+        sources.answer(positions, lag: status.lag(at: now), withholding: busySources, now: now, into: &actions)
         return status
     }
 
     /// Tells the members that they need keep nothing more.
     package func leave(into actions: inout [FollowerAction]) {
-        for source in members.links.keys.sorted() {
-            actions.append(.send(.leave(name: members.options.name), source: source))
+        for source in sources.links.keys.sorted() {
+            actions.append(.send(.leave(name: sources.ownName(at: source)), source: source))
         }
     }
 
@@ -195,14 +205,15 @@ package struct Follower: Sendable {
 
     private mutating func plan(_ id: DatabaseID, _ held: HeldDatabase, now: Instant, _ actions: inout [FollowerAction])
     {
-        let candidates = members.candidates(for: id, now: now)
+        let candidates = sources.candidates(for: id, now: now)
         // A primary with one database has none.
         if id == .system, !held.hasStore, candidates.isEmpty, databases[id] == nil { return }
         var database = databases[id] ?? FollowedDatabase(now: now)
         database.committed = candidates.map(\.offer.committed).max() ?? database.committed
         if held.hasStore { database.meter.advance(to: held.position.transactionID) }
         let mayCopy = id == .system || database.stage == .idle && copyCount < Self.copyCountMaximum
-        let mayTake = mayTake(id) && !held.isClosedAtPrimary
+        let isSourceChosen = database.source.map { sources.isChosen($0, now: now) } ?? true
+        let mayTake = mayTake(id) && !held.isClosedAtPrimary && isSourceChosen
         switch database.nextStep(held, among: candidates, mayTake: mayTake, mayCopy: mayCopy, now: now) {
         case .subscribe(let source):
             lastTicket += 1
@@ -236,8 +247,9 @@ package struct Follower: Sendable {
     // MARK: Status
 
     private func status(now: Instant, wallClock: Int64) -> FollowerStatus {
-        var status = members.status(now: now)
-        let primaryClock = members.wallClock(now: now) ?? wallClock
+        var status = sources.status(now: now)
+        status.hasObstacle = held.values.contains { $0.obstacle != nil }
+        let primaryClock = sources.wallClock(now: now) ?? wallClock
         for (id, database) in databases {
             guard let held = held[id] else { continue }
             let own = held.position.transactionID
@@ -254,7 +266,7 @@ package struct Follower: Sendable {
                 case .idle, .subscribed: .waiting
                 }
             status.databases[id] = FollowerStatus.Database(
-                name: held.name, state: state, source: database.source.map { members.options.addresses[$0] },
+                name: held.name, state: state, source: database.source.map { sources.address(of: $0) },
                 received: held.hasStore ? own : nil,
                 lagTransactions: max(database.committed, own).rawValue - own.rawValue,
                 lag: Self.lag(of: database, held, now: now, primaryClock: primaryClock), waiting: held.waiting,
@@ -275,12 +287,18 @@ package struct Follower: Sendable {
     private func problem(of id: DatabaseID, _ database: FollowedDatabase, _ held: HeldDatabase, now: Instant) -> String?
     {
         if let cause = held.obstacle ?? database.trouble { return cause }
-        if let cause = members.problem(now: now) { return cause }
+        if let cause = sources.problem(now: now) { return cause }
         guard mayTake(id) else { return "it waits until system follows the primary, because that has the users" }
-        let offers = members.candidates(for: id, now: now).map(\.offer)
-        if offers.isEmpty { return "no member of ha.standby_of that answers has it open" }
+        let offers = sources.candidates(for: id, now: now).map(\.offer)
+        let isDirect = sources.choice.origin == .primary
+        if offers.isEmpty {
+            return isDirect
+                ? "no member of ha.standby_of that answers has it open" : "the standby's leader has no store of it yet"
+        }
         if offers.allSatisfy({ $0.age == nil }) {
-            return "no member of ha.standby_of that answers is in touch with its master"
+            return isDirect
+                ? "no member of ha.standby_of that answers is in touch with its master"
+                : "the standby's leader does not follow the primary: its status says why"
         }
         guard database.stage == .idle, offers.allSatisfy({ $0.applied < held.position.transactionID }) else {
             return nil

@@ -30,7 +30,16 @@ package struct HeldDatabase: Sendable {
     var mayBeReplaced: Bool { !hasStore || !keepsStore && (waiting == nil || isDamaged) }
 }
 
-/// One thing that a standby is to do. A *source* is an index into the addresses of the primary.
+/// A connection that a standby is to keep.
+package struct Link: Sendable, Equatable {
+    package let source: Int
+    /// That of a backup service.
+    package let address: String
+    /// Otherwise it is to another member of the standby.
+    package let isToPrimary: Bool
+}
+
+/// One thing that a standby is to do. A *source* is the number of a ``Link``.
 package enum FollowerAction: Sendable, Equatable {
     case send(StandbyMessage, source: Int)
     /// Puts entries on the disk, and applies them unless there is a delay. Both are done before the next plan.
@@ -85,15 +94,34 @@ package struct FollowerStatus: Sendable {
         }
     }
 
+    /// The members of the primary; empty at a member of a standby that is not its leader.
     package var sources: [Source] = []
+    package var members: [MemberID: HeardMember] = [:]
+    /// Whether it follows other members that are not the leader.
+    var isWithoutLeader: Bool = false
+    /// Whether some database can take no entries, for a cause on this machine.
+    package var hasObstacle: Bool = false
     package var databases: [DatabaseID: Database] = [:]
     /// That of a member that is heard, or was last.
     package var primary: SourceProfile?
     package var delay: Delay = Delay()
+    /// See ``StandbyRegister/leader``.
+    package var leader: MemberID?
 
     package init() {}
 
     package var lagTransactions: UInt64 { databases.values.reduce(0) { $0 &+ $1.lagTransactions } }
+
+    /// What the standby tells those that follow it: see ``Offer/age``.
+    ///
+    /// Members without their leader may follow each other. They tell no age, so that none takes the other's for news.
+    package func age(of id: DatabaseID, now: Instant) -> Milliseconds? {
+        guard let database = databases[id], database.state == .following, database.problem == nil else { return nil }
+        return isWithoutLeader ? nil : database.lag.value(at: now)
+    }
+
+    /// Of the databases that have a store.
+    package var positions: [DatabaseID: TransactionID] { databases.compactMapValues(\.received) }
 
     package var waitingCount: UInt64 { databases.values.reduce(0) { $0 &+ $1.waitingCount } }
 

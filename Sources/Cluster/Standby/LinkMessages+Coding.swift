@@ -148,6 +148,7 @@ extension SourceProfile {
         writer.write(asksForLogin)
         writer.write(allowsDatabases)
         writer.write(string: boltAddress)
+        writer.write(string: memberBoltAddress)
     }
 
     fileprivate init(_ reader: inout ByteReader) throws(MalformedBytes) {
@@ -156,6 +157,7 @@ extension SourceProfile {
         asksForLogin = try reader.readBool()
         allowsDatabases = try reader.readBool()
         boltAddress = try reader.readString()
+        memberBoltAddress = try reader.readString()
     }
 }
 

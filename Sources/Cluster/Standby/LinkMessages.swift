@@ -9,14 +9,19 @@ package struct SourceProfile: Sendable, Equatable {
     package var asksForLogin: Bool = false
     /// Whether it allows CREATE DATABASE without a setting.
     package var allowsDatabases: Bool = false
-    /// Where clients can write; empty without Bolt.
+    /// Where clients can write, so at a standby its primary's; empty without Bolt.
     package var boltAddress: String = ""
+    /// At a member of a standby: where its clients read. Empty while it is drained.
+    package var memberBoltAddress: String = ""
 
     package init() {}
 }
 
 /// How far a member of the primary is with one database.
 package struct Offer: Sendable, Equatable {
+    /// A member that is further behind its master is a source only for want of another.
+    private static let freshAgeMaximum: Milliseconds = 1000
+
     /// The last transaction that it knows to be committed.
     package var committed: TransactionID
     package var applied: TransactionID
@@ -31,6 +36,8 @@ package struct Offer: Sendable, Equatable {
         self.released = released
         self.age = age
     }
+
+    var isFresh: Bool { age.map { $0 <= Self.freshAgeMaximum } ?? false }
 }
 
 /// A standby's request for the entries of one database.
@@ -96,7 +103,13 @@ extension [LogRecord] {
 
 /// The name under which a primary lists a standby. It appears in metrics and log lines as it is.
 package enum StandbyName {
-    package static let allowed: String = "up to 100 letters, digits, and . : _ -"
+    package static let allowed: String = "up to 100 letters, digits, and . : _ -, without _ at the beginning"
+    private static let memberPrefix: String = "_member."
+
+    /// What a member of a standby calls itself towards the other members.
+    package static func ofMember(_ id: MemberID) -> String { memberPrefix + String(id.rawValue) }
+
+    package static func isOfMember(_ name: String) -> Bool { name.hasPrefix(memberPrefix) }
 
     package static func isValid(_ name: String) -> Bool {
         let isPlain = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".:_-".contains($0)) }

@@ -40,6 +40,7 @@ extension Database {
 
     /// Drains this member until its process ends.
     package func setDrained(_ isDrained: Bool) {
+        context.databases.ofStandby?.membership?.setDrained(isDrained)
         guard let clusterMember else { return }
         var profile = clusterMember.configuration.replication.profile
         profile.isDrained = isDrained

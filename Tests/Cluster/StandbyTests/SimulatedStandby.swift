@@ -14,7 +14,7 @@ struct Violation: Error, CustomStringConvertible {
 ///
 /// It checks that no store goes back, that none has parted from the primary, and that none is ahead of the delay.
 final class SimulatedStandby {
-    private struct Link {
+    private struct Connection {
         var source = LinkSource()
         var toStandby: [(due: Instant, bytes: [UInt8])] = []
         var toSource: [(due: Instant, bytes: [UInt8])] = []
@@ -47,7 +47,7 @@ final class SimulatedStandby {
     private var delayed: DelayedEntries
     /// The last command since the start.
     private var command: Delay.Command?
-    private var links: [Int: Link] = [:]
+    private var links: [Int: Connection] = [:]
     /// The members as they were at their last steps.
     private var sites: [Int: ModelMember] = [:]
     private var disk = CrashableFileSystem()
@@ -55,15 +55,38 @@ final class SimulatedStandby {
     private var served: [DatabaseID: TransactionID] = [:]
     private var copyCount = 0
 
-    init(of databases: [DatabaseID], memberCount: Int, seed: UInt64, delay: Milliseconds = 0) {
+    init(of databases: [DatabaseID], memberCount: Int, seed: UInt64, delay: Milliseconds = 0, id: MemberID? = nil) {
         self.databases = databases
         delayed = DelayedEntries(Delay(length: delay))
-        options = Follower.Options(name: "far", addresses: (0..<memberCount).map { "member:\($0)" }, protocolVersion: 7)
+        let addresses = (0..<memberCount).map { "member:\($0)" }
+        var options = Follower.Options(name: "far", addresses: addresses, protocolVersion: 7)
+        options.memberID = id
+        self.options = options
         follower = Follower(options, unproven: [])
         random = SeededGenerator(seed: seed ^ 0x57A9_DB1)
     }
 
     private func later(upTo limit: UInt64) -> Instant { now + Milliseconds(.random(in: 1...limit, using: &random)) }
+
+    /// For a member of a standby cluster. Returns the links that it wants.
+    func choose(_ sources: SourceChoice) throws -> [Link] {
+        follower.choose(sources)
+        let wanted = follower.links
+        for source in links.keys.sorted() where !wanted.contains(where: { $0.source == source }) {
+            try disconnect(from: source)
+        }
+        return wanted
+    }
+
+    /// As the other members of its cluster see it.
+    var asSource: ModelMember {
+        var site = ModelMember(stores)
+        site.now = now
+        site.hasSimulatedClock = true
+        site.users = stores[.system].map { .inSystem($0.applied.transactionID, asOf: now) } ?? .unknown
+        for id in stores.keys { site.databases[id]?.age = status.age(of: id, now: now) }
+        return site
+    }
 
     func isConnected(to member: Int) -> Bool { links[member] != nil }
 
@@ -108,6 +131,7 @@ final class SimulatedStandby {
         for id in stores.keys.sorted() { try checkStore(of: id) }
         copies = [:]
         links = [:]
+        status = FollowerStatus()
         follower = Follower(options, unproven: [])
     }
 
@@ -118,7 +142,7 @@ final class SimulatedStandby {
     func step(member: Int, _ site: ModelMember) throws -> [DatabaseID: TransactionID]? {
         sites[member] = site
         if links[member] == nil { follower.connected(to: member) }
-        var link = links[member] ?? Link()
+        var link = links[member] ?? Connection()
         link.source.windowByteCount = windowByteCount
         link.source.batchByteCount = Int(windowByteCount / 2)
         var reported: [DatabaseID: TransactionID]?
@@ -127,7 +151,10 @@ final class SimulatedStandby {
             if case .report(_, _, let positions)? = news { reported = positions }
         }
         for message in link.source.step(at: site) {
-            if case .entries(_, _, let records) = message { counts["entries sent", default: 0] += records.count }
+            if case .entries(_, _, let records) = message {
+                counts[member < options.addresses.count ? "entries sent" : "entries passed on", default: 0] +=
+                    records.count
+            }
             link.toStandby.append((later(upTo: Self.delayMaximum), message.encode()))
         }
         links[member] = link
@@ -154,6 +181,7 @@ final class SimulatedStandby {
             if let store = stores[id] {
                 database.storeID = store.storeID
                 database.position = store.applied
+                database.orderedAt = store.appliedWallClockMilliseconds
                 try delayed.complete(&database, of: id, store, wallClock: now.wallClock)
             }
             held[id] = database

@@ -21,6 +21,7 @@ import Testing
         profile.storeID = StoreID(5)
         profile.asksForLogin = true
         profile.boltAddress = "near:7687"
+        profile.memberBoltAddress = "far:7687"
         let offers: [DatabaseID: Offer] = [
             .default: Offer(committed: TransactionID(3), applied: TransactionID(2), released: TransactionID(1), age: 7),
             .system: Offer(committed: .zero, applied: .zero, released: nil, age: nil),

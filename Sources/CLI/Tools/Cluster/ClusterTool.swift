@@ -22,6 +22,11 @@ package enum ClusterTool {
         /// A field of its status; nil also when its release lacks it.
         subscript(key: String) -> Value? { ClusterTool.member(status, key) }
 
+        var isStandby: Bool { self["standby"] ?? .null != .null }
+
+        /// Whether it follows the primary for the other members of a standby.
+        var leadsStandby: Bool { id != nil && id == ClusterTool.number(ClusterTool.member(self["standby"], "leader")) }
+
         func flag(_ key: String) -> Bool? { if case .boolean(let flag)? = self[key] { flag } else { nil } }
         func string(_ key: String) -> String? { if case .string(let string)? = self[key] { string.text } else { nil } }
         func list(_ key: String) -> [Value] { if case .list(let list)? = self[key] { list.elements } else { [] } }
@@ -187,6 +192,9 @@ package enum ClusterTool {
     /// The HTTP address of the master, as any member knows it.
     static func requireMaster(from client: AdminClient) async throws(GraphError) -> String {
         let views = try await view(from: client)
+        if views.contains(where: \.isStandby) {
+            throw GraphError(.invalidRequest, "this is a standby, which has no master: ask its primary")
+        }
         guard let master = master(views) else {
             let causes = views.filter(\.usesHTTPS).compactMap(\.problem).map { ". " + $0 }.joined()
             throw GraphError(.noMaster, "no member says that it is master: try again when there is one" + causes)
@@ -238,8 +246,10 @@ package enum ClusterTool {
 
     /// Takes a member out of the cluster, through the master.
     package static func removeMember(from client: AdminClient, _ id: Int) async throws(GraphError) {
-        let master = try await requireMaster(from: client)
-        _ = try await ask(client, master, "remove-member", body: "{\"id\": \(id)}")
+        let seed = try await MemberDiscovery(client: client).seed()
+        let isStandby = member(seed.status, "standby") ?? .null != .null
+        let asked = isStandby ? seed.address : try await requireMaster(from: client)
+        _ = try await ask(client, asked, "remove-member", body: "{\"id\": \(id)}")
     }
 
     /// Adds or removes a coordinator. Returns the new value for `ha.coordinators`.

@@ -40,9 +40,7 @@ package struct ClusterVerdict {
 
     private var isSingle: Bool { views.first?.string("mode") == "SINGLE" }
 
-    private var isServingStandby: Bool {
-        views.first.map { $0["standby"] ?? .null != .null && $0.flag("readable") == true } ?? false
-    }
+    private var isServingStandby: Bool { views.contains { $0.isStandby && $0.flag("readable") == true } }
 
     private var master: View? { ClusterTool.master(views) }
 
@@ -154,7 +152,7 @@ package struct ClusterVerdict {
             var nextStep = "look up the problem of \(view.name) in docs/operating/repair.md"
             if case .string(let own)? = ClusterTool.member(view["obstacle"], "next_step") { nextStep = own.text }
             findings.append(Finding(text: "\(view.name): \(problem)", nextStep: nextStep))
-        } else if !isSingle, !isInSyncSet(view), !has("slave_only", view) {
+        } else if !isSingle, !view.isStandby, !isInSyncSet(view), !has("slave_only", view) {
             findings.append(
                 Finding(text: "\(view.name) is not in the sync set", nextStep: "wait until it has caught up"))
         } else if view.string("role") == "pending" {
@@ -197,13 +195,15 @@ package struct ClusterVerdict {
     private func row(of view: View) -> [String] {
         let modes = [
             has("drain_held", view) ? "drain held" : has("drained", view) ? "drained" : nil,
-            view.flag("read_only") == true ? "read-only" : nil, has("slave_only", view) ? "slave-only" : nil,
-            has("chosen", view) ? "chosen" : nil,
+            view.flag("read_only") == true && !view.isStandby ? "read-only" : nil,
+            has("slave_only", view) ? "slave-only" : nil,
+            has("chosen", view) ? "chosen" : nil, view.leadsStandby ? "leader" : nil,
         ].compactMap(\.self)
         return [
             view.id.map { "\($0)" } ?? "?", view.string("role") ?? "unreachable",
             ClusterTool.text(ClusterTool.member(entry(of: view), "zone")),
-            modes.isEmpty ? "-" : modes.joined(separator: ", "), isInSyncSet(view) ? "yes" : "no",
+            modes.isEmpty ? "-" : modes.joined(separator: ", "),
+            view.isStandby ? "-" : isInSyncSet(view) ? "yes" : "no",
             ClusterTool.text(view["lag_ms"]), ClusterTool.text(view["version"]),
         ]
     }

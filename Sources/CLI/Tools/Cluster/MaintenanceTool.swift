@@ -35,6 +35,7 @@ package enum MaintenanceTool {
                 "member \(id) is drained, but no other member has become master: see martlet cluster status, or use --undo"
             )
         }
+        if member.isStandby { return [] }
         let kept = await masterships(keptBy: member, client)
         guard !kept.isEmpty else { return [] }
         return [

@@ -14,7 +14,8 @@ package enum StandbyTool {
 
     /// A standby's databases, and the standbys that any member knows. Empty where there is neither.
     static func tables(_ views: [ClusterTool.MemberView]) -> [String] {
-        [views.first.flatMap(tableOfDatabases), tableOfStandbys(views)].compactMap(\.self)
+        let foremost = views.first(where: \.leadsStandby) ?? views.first(where: \.isStandby)
+        return [foremost.flatMap(tableOfDatabases), tableOfStandbys(views)].compactMap(\.self)
     }
 
     private static func tableOfDatabases(_ view: View) -> String? {
@@ -53,7 +54,7 @@ package enum StandbyTool {
         let rows = databases.elements.map { cells($0, "name", "tx", "time", "missing_tx") }
         say(ClusterTool.aligned([["database", "last tx", "committed at", "known to be missing"]] + rows))
         try await untilPrimary(client)
-        say("\nThis server is a primary now. The former one is not stopped: keep clients from one of the two.")
+        say("\nThe standby is a primary now. The former one is not stopped: keep clients from one of the two.")
     }
 
     private static func untilPrimary(_ client: AdminClient) async throws(GraphError) {
@@ -62,7 +63,7 @@ package enum StandbyTool {
             // It has no port while it opens its stores again.
             if let status = try? await MemberDiscovery(client: client).seed().status,
                 ClusterTool.member(status, "standby") == .null,
-                ClusterTool.member(status, "role") == .string("master"),
+                hasMasters(status),
                 ClusterTool.member(status, "readable") == .boolean(true)
             {
                 return
@@ -70,8 +71,16 @@ package enum StandbyTool {
             try? await Task.sleep(for: .milliseconds(50))
         }
         throw GraphError(
-            .unavailable, "the promotion is recorded, but the server does not serve again: read its log, and restart it"
+            .unavailable,
+            "the promotion is recorded, but there is no master yet: see martlet cluster status, and the log"
         )
+    }
+
+    private static func hasMasters(_ status: Value) -> Bool {
+        let isMaster = ClusterTool.member(status, "role") == .string("master")
+        guard ClusterTool.member(status, "mode") == .string("HA") else { return isMaster }
+        let hasMaster = ClusterTool.member(status, "master_id") ?? .null != .null
+        return hasMaster && ClusterTool.member(status, "databases_without_master") == .list([])
     }
 
     /// Has every member keep no more log for a standby. Returns a warning for each that does not answer.

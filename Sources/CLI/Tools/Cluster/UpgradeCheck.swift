@@ -40,12 +40,15 @@ package enum UpgradeCheck {
         report.note(
             silent.isEmpty, "every member answers", otherwise: "\(names(silent)) does not answer: start it first")
         let master = ClusterTool.master(views)
-        report.note(master != nil, "there is a master", otherwise: "no member takes writes")
-        let counted = syncSet(master)
-        let late = answering.filter { !isSlaveOnly($0, views) && !counted.contains($0.id ?? -1) }
-        report.note(
-            late.isEmpty, "every member has what is written",
-            otherwise: "\(names(late)) is behind: wait until it is in the sync set")
+        let isStandby = views.contains(where: \.isStandby)
+        if !isStandby {
+            report.note(master != nil, "there is a master", otherwise: "no member takes writes")
+            let counted = syncSet(master)
+            let late = answering.filter { !isSlaveOnly($0, views) && !counted.contains($0.id ?? -1) }
+            report.note(
+                late.isEmpty, "every member has what is written",
+                otherwise: "\(names(late)) is behind: wait until it is in the sync set")
+        }
         for view in answering where text(view, "problem") != "-" && !isOnlyReadOnly(view) {
             report.note(false, "", otherwise: "member \(name(view)): \(text(view, "problem"))")
         }
@@ -56,6 +59,9 @@ package enum UpgradeCheck {
         report.note(
             foreign.isEmpty, "this program speaks with all of them",
             otherwise: "\(names(foreign)) speaks older messages than this program: go by a release between")
+        if isStandby, report.isReady {
+            report.lines.append("a standby: replace the program of one member after the other, and then its primary's")
+        }
         order(views, master, &report)
         return report
     }

@@ -24,6 +24,9 @@ final class FollowerLoop: @unchecked Sendable {
     private let upkeep: BackgroundJob = BackgroundJob("changes of databases")
     private let delayed: DelayedEntries
     private var follower: Follower
+    /// nil for a standby that is a single server.
+    private var group: GroupDriver?
+    private var status: FollowerStatus = FollowerStatus()
     private var links: [Int: any LinkConnection] = [:]
     /// Those with entries that may not be applied yet.
     private var appended: Set<DatabaseID> = []
@@ -35,21 +38,23 @@ final class FollowerLoop: @unchecked Sendable {
     private var allowsDatabases: Bool = false
     /// Gets the findings of each round.
     var publish: (FollowerStatus, DatabaseReport, _ open: Set<DatabaseID>) -> Void = { _, _, _ in }
+    /// Is called in each round once the standby's cluster is promoted.
+    var promote: () -> Void = {}
     /// Gets the users by which clients are to be served; nil for those of the stores.
     var enforce: (Result<Accounts?, GraphError>) -> Void = { _ in }
 
     init(
-        _ options: Follower.Options, delay: Milliseconds, _ site: StandbySite, _ connections: PrimaryConnections,
-        _ record: SideFile,
+        _ setup: StandbyDatabases.Setup, _ site: StandbySite, _ connections: PrimaryConnections,
         _ directories: DatabaseDirectories, _ hosting: DatabaseHosting
     ) {
         self.site = site
         self.connections = connections
-        self.record = record
+        record = setup.record
         self.directories = directories
         self.hosting = hosting
-        follower = Follower(options, unproven: record.current.unproven)
-        delayed = DelayedEntries(Delay(length: delay, isPaused: record.current.isPaused))
+        follower = Follower(setup.followerOptions, unproven: record.current.unproven)
+        group = setup.membership.map { GroupDriver($0, note: hosting.note) }
+        delayed = DelayedEntries(Delay(length: setup.delay, isPaused: record.current.isPaused))
         site.willClose = { [delayed] id in
             connections.endCopy(of: id)
             delayed.close(id)
@@ -78,6 +83,7 @@ final class FollowerLoop: @unchecked Sendable {
             plan(asOf: start)
             for answer in exchange(&answers, with: []) { answer() }
         }
+        group?.stop()
     }
 
     func leave() {
@@ -100,7 +106,11 @@ final class FollowerLoop: @unchecked Sendable {
         case .copyEnded(let id, .success(let end)): follower.copied(id, upTo: end)
         case .copyEnded(let id, .failure(let error)):
             fail(id, GraphError(error.code, "its copy has failed: \(error.message)"))
-        case .command(let command, let done):
+        case .reply(let reply): group?.receive(reply)
+        case .command(.group(let request), let done):
+            guard group != nil else { return done(GraphError(.invalidRequest, "this standby is a single server")) }
+            group?.request(request, status, done: done)
+        case .command(.delay(let command), let done):
             var failure: GraphError?
             do throws(GraphError) { try obey(command) } catch { failure = error }
             answers.append { done(failure) }
@@ -112,17 +122,28 @@ final class FollowerLoop: @unchecked Sendable {
         noteNewest()
         let followed = site.followed
         let held = held()
-        var status = FollowerStatus()
+        if let group { follower.choose(group.sources) }
         withActions { status = follower.plan(held, now: now, wallClock: hosting.clock(), into: &$0) }
+        connections.keep(follower.links)
         status.delay = delayed.delay
-        for database in followed { database.pipeline.publish(status.databases[database.id]) }
-        publish(status, report, site.openIDs)
-        if status.primary?.allowsDatabases == true, !allowsDatabases, let store = site[.default]?.store {
-            // The next round tries again.
-            let written: Void? = try? directories.layout.allowDatabases(
-                beside: store.storeID, alsoInCluster: false, directories.fileSystem)
-            allowsDatabases = written != nil
+        let members = group?.plan(status, now: now)
+        status.leader = members?.leader
+        for (id, _, pipeline) in followed {
+            pipeline.publish(status.databases[id]) { members?.complete(&$0, of: id) }
         }
+        publish(status, report, site.openIDs)
+        noteAllowance()
+        if group?.isPromoted == true { promote() }
+    }
+
+    private func noteAllowance() {
+        guard status.primary?.allowsDatabases == true, !allowsDatabases, let store = site[.default]?.store else {
+            return
+        }
+        // The next round tries again.
+        let written: Void? = try? directories.layout.allowDatabases(
+            beside: store.storeID, alsoInCluster: group != nil, directories.fileSystem)
+        allowsDatabases = written != nil
     }
 
     private func held() -> [DatabaseID: HeldDatabase] {

@@ -1,3 +1,4 @@
+internal import Coordination
 internal import FileSystem
 package import GraphModel
 internal import Standby
@@ -20,7 +21,7 @@ package protocol StoreTransfer: Sendable {
     func cancel()
 }
 
-/// How a standby reaches its primary.
+/// How a standby reaches its primary, or a member of a standby the others.
 package protocol PrimaryDialer: Sendable {
     /// Blocks.
     func connect(to address: String) throws(GraphError) -> any LinkConnection
@@ -28,7 +29,13 @@ package protocol PrimaryDialer: Sendable {
     func transfer(_ database: DatabaseID, from address: String, into directory: String) -> any StoreTransfer
 }
 
-/// The threads of a standby that wait for the network: one for each member of the primary, and one for each copy. All that they
+/// What an operator asks of the thread that follows.
+enum StandbyCommand: Sendable {
+    case delay(Delay.Command)
+    case group(StandbyGroup.Request)
+}
+
+/// The threads of a standby that wait for the network: one for each link, and one for each copy. All that they
 /// get goes into one queue, for the thread that follows.
 final class PrimaryConnections: Sendable {
     enum Event: Sendable {
@@ -36,11 +43,14 @@ final class PrimaryConnections: Sendable {
         case received(SourceMessage, source: Int, at: Instant)
         case disconnected(source: Int, reason: String)
         case copyEnded(DatabaseID, Result<TransactionID, GraphError>)
-        case command(Delay.Command, done: @Sendable (GraphError?) -> Void)
+        case command(StandbyCommand, done: @Sendable (GraphError?) -> Void)
+        case reply(RegisterReply)
     }
 
     private struct Queue {
         var events: [Event] = []
+        /// The sources that are to be connected.
+        var wanted: Set<Int> = []
         var isClosed: Bool = false
     }
 
@@ -50,23 +60,35 @@ final class PrimaryConnections: Sendable {
     private static let pauseNanosecondsMaximum: UInt64 = 1_000_000_000
     private static let progressInterval: Milliseconds = 5000
 
-    private let addresses: [String]
-    private let dialer: any PrimaryDialer
+    private let toPrimary: any PrimaryDialer
+    private let toMembers: any PrimaryDialer
+    /// Each that has ever been wanted, by source.
+    private let known: Mutex<[Int: Link]> = Mutex([:])
     private let queue: Monitor<Queue> = Monitor(Queue())
     private let connections: Mutex<[Int: any LinkConnection]> = Mutex([:])
     private let copies: Mutex<[DatabaseID: (transfer: any StoreTransfer, thread: DedicatedThread)]> = Mutex([:])
 
-    init(to addresses: [String], _ dialer: any PrimaryDialer) {
-        self.addresses = addresses
-        self.dialer = dialer
+    init(toPrimary: any PrimaryDialer, toMembers: any PrimaryDialer) {
+        self.toPrimary = toPrimary
+        self.toMembers = toMembers
     }
 
-    /// Nobody waits for these threads. They touch no file, and one may be in a call to a primary that is gone.
-    func start() {
-        for source in addresses.indices {
-            _ = DedicatedThread(name: "martlet-link") { [self] in keepConnection(to: source) }
+    /// Makes these connections, again and again, and ends all others.
+    ///
+    /// Each source has one thread for good, so its events keep their order. Nobody waits for these threads: they touch no file,
+    /// and one may be in a call to a primary that is gone.
+    func keep(_ links: [Link]) {
+        let wanted = Set(links.map(\.source))
+        let before = queue.withLock { exchange(&$0.wanted, with: wanted) }
+        guard before != wanted else { return }
+        queue.signal()
+        for source in before.subtracting(wanted) { connections.withLock { $0[source] }?.close() }
+        for link in links where known.withLock({ $0.updateValue(link, forKey: link.source) }) == nil {
+            _ = DedicatedThread(name: "martlet-link") { [self] in keepConnection(link) }
         }
     }
+
+    private func dialer(for link: Link) -> any PrimaryDialer { link.isToPrimary ? toPrimary : toMembers }
 
     /// What has happened, as soon as anything has, or at the deadline. nil after ``stopEvents()``.
     func events(until deadline: Instant) -> [Event]? {
@@ -82,9 +104,12 @@ final class PrimaryConnections: Sendable {
     }
 
     /// Queues an operator's command for the thread that follows. Does not block.
-    func submit(_ command: Delay.Command, done: @escaping @Sendable (GraphError?) -> Void) {
+    func submit(_ command: StandbyCommand, done: @escaping @Sendable (GraphError?) -> Void) {
         if !post(.command(command, done: done), mayWait: false) { done(.serverIsStopping) }
     }
+
+    /// Queues an answer of a coordinator. Does not block.
+    func submit(_ reply: RegisterReply) { post(.reply(reply), mayWait: false) }
 
     /// Call it after ``stopEvents()``. Returns when no copy writes any more.
     func close() {
@@ -107,11 +132,12 @@ final class PrimaryConnections: Sendable {
 
     // MARK: Links
 
-    private func keepConnection(to source: Int) {
+    private func keepConnection(_ link: Link) {
+        let source = link.source
         var pause = Self.firstPauseNanoseconds
-        while true {
+        while queue.wait({ $0.isClosed ? false : $0.wanted.contains(source) ? true : nil }) == true {
             do throws(GraphError) {
-                return try read(source) { pause = Self.firstPauseNanoseconds }
+                return try read(link) { pause = Self.firstPauseNanoseconds }
             } catch {
                 guard post(.disconnected(source: source, reason: error.message)) else { return }
             }
@@ -122,10 +148,12 @@ final class PrimaryConnections: Sendable {
     }
 
     /// Returns when the standby closes.
-    private func read(_ source: Int, onMessage: () -> Void) throws(GraphError) {
-        let connection = try dialer.connect(to: addresses[source])
+    private func read(_ link: Link, onMessage: () -> Void) throws(GraphError) {
+        let source = link.source
+        let connection = try dialer(for: link).connect(to: link.address)
         defer { connection.close() }
         connections.withLock { $0[source] = connection }
+        guard queue.withLock({ $0.wanted.contains(source) }) else { throw GraphError(.network, "it is not needed") }
         guard post(.connected(source: source, connection)) else { return }
         while true {
             let payload = try connection.nextPayload()
@@ -146,8 +174,9 @@ final class PrimaryConnections: Sendable {
         note: @escaping @Sendable (String) -> Void
     ) {
         endCopy(of: database)
-        let transfer = dialer.transfer(database, from: addresses[source], into: directory)
-        note("copies its store from \(addresses[source])")
+        guard let link = known.withLock({ $0[source] }) else { preconditionFailure("source \(source) has no link") }
+        let transfer = dialer(for: link).transfer(database, from: link.address, into: directory)
+        note("copies its store from \(link.address)")
         let thread = DedicatedThread(name: "martlet-copy") { [self] in
             lowerThreadPriority()
             var outcome: Result<TransactionID, GraphError> = .failure(.serverIsStopping)

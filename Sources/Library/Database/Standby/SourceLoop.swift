@@ -137,18 +137,23 @@ struct MemberSource: SourceSite, Sendable {
         let status = defaultDatabase.pipeline.status
         // It stays while a copy replaces the store.
         if let storeID = status.storeID, storeID != .none { profile.storeID = storeID }
-        profile.protocolVersion = status.clusterVersion ?? UInt16(ReplicationMessage.protocolVersion)
+        // A standby's logs have what its primary writes.
+        let primary = registry.ofStandby?.status.primary
+        let version = primary?.protocolVersion ?? status.clusterVersion
+        profile.protocolVersion = version ?? UInt16(ReplicationMessage.protocolVersion)
         profile.allowsDatabases = allowsDatabases()
-        profile.boltAddress = defaultDatabase.boltAddress
+        profile.boltAddress = registry.isStandby ? primary?.boltAddress ?? "" : defaultDatabase.boltAddress
+        profile.memberBoltAddress = registry.ofStandby?.membership?.boltAddress ?? ""
     }
 
     var databases: [DatabaseID: SourceDatabase] {
         var databases: [DatabaseID: SourceDatabase] = [:]
+        let ofStandby = registry.isStandby ? registry.ofStandby?.status : nil
         for one in held {
             guard let store = try? one.database.pipeline.readableStore(), store.foundDamage == nil else { continue }
             var database = SourceDatabase(store)
             database.lagTransactions = one.lagTransactions
-            database.age = one.age
+            database.age = ofStandby.map { $0.age(of: one.database.id, now: now) } ?? one.age
             databases[one.database.id] = database
         }
         return databases

@@ -15,6 +15,12 @@ package final class StandbyDatabase: CommitPipeline {
         var failure: GraphError?
     }
 
+    /// The findings of the last round.
+    private struct Published {
+        var following: FollowerStatus.Database?
+        var complete: @Sendable (inout DatabaseStatus) -> Void = { _ in }
+    }
+
     package let reserve: IDReserve = IDReserve()
     let directory: StoreDirectory
     private let options: Store.Options
@@ -23,7 +29,7 @@ package final class StandbyDatabase: CommitPipeline {
     private let waits: BookmarkWaits = BookmarkWaits()
     private let checkpointer: Checkpointer = Checkpointer()
     private let schemaKeeper: SchemaKeeper = SchemaKeeper()
-    private let following: BriefMutex<FollowerStatus.Database?> = BriefMutex(nil)
+    private let published: BriefMutex<Published> = BriefMutex(Published())
     private let mayHaveDiscarded: Atomic<Bool> = Atomic(true)
 
     /// Opens the store if there is one. A damaged one is set aside, since the primary has a sound one.
@@ -122,7 +128,8 @@ package final class StandbyDatabase: CommitPipeline {
 
     package var status: DatabaseStatus {
         let (store, failure) = state.withLock { ($0.store, $0.failure) }
-        let following = following.withLock { $0 }
+        let published = published.withLock { $0 }
+        let following = published.following
         var status = DatabaseStatus(mode: .single, role: store == nil ? .pending : .slave)
         status.isStandby = true
         status.isReadOnly = true
@@ -140,6 +147,7 @@ package final class StandbyDatabase: CommitPipeline {
             status.lagTransactions = following.lagTransactions &+ following.waitingCount
         }
         status.problem = (failure ?? store?.foundDamage)?.message ?? following?.problem ?? checkpointer.problem
+        published.complete(&status)
         return status
     }
 
@@ -177,7 +185,10 @@ package final class StandbyDatabase: CommitPipeline {
         return held.obstacle == nil && !held.isBusy && !held.isDamaged
     }
 
-    func publish(_ status: FollowerStatus.Database?) { following.withLock { $0 = status } }
+    /// - Parameter complete: adds the standby's members to a status.
+    func publish(_ status: FollowerStatus.Database?, complete: @escaping @Sendable (inout DatabaseStatus) -> Void) {
+        published.withLock { $0 = Published(following: status, complete: complete) }
+    }
 
     /// The log's thread writes and applies them. They are committed, so a store that opens applies them too.
     func append(_ records: [LogRecord]) throws(GraphError) { try readableStore().append(records) }

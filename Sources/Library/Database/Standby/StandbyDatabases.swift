@@ -18,6 +18,8 @@ package final class StandbyDatabases: ServerDatabases {
         package var mayFollowLogins: Bool = true
         /// See ``Delay/length``.
         package var delay: Milliseconds = 0
+        /// nil for a standby that is a single server.
+        package var membership: StandbyMembership?
         /// Is called when the server is to open its stores again, as a primary.
         package var onPromotion: @Sendable () -> Void = {}
 
@@ -26,6 +28,14 @@ package final class StandbyDatabases: ServerDatabases {
             self.primary = primary
             self.dialer = dialer
             self.record = record
+        }
+
+        var followerOptions: Follower.Options {
+            var options = Follower.Options(
+                name: name, addresses: primary.addresses, protocolVersion: UInt16(ReplicationMessage.protocolVersion))
+            options.mayFollowLogins = mayFollowLogins
+            options.memberID = membership?.options.member.id
+            return options
         }
     }
 
@@ -49,6 +59,7 @@ package final class StandbyDatabases: ServerDatabases {
     private let enforced: BriefMutex<Result<Accounts?, GraphError>> = BriefMutex(.success(nil))
     /// For transactions of `system`, once the databases are as these say.
     private let catalogWaits: BookmarkWaits = BookmarkWaits()
+    private let promotion: StandbyPromotion = StandbyPromotion()
 
     private var registry: DatabaseRegistry { defaultDatabase.context.databases }
 
@@ -61,13 +72,11 @@ package final class StandbyDatabases: ServerDatabases {
         self.setup = setup
         self.directories = directories
         self.hosting = hosting
-        var options = Follower.Options(
-            name: setup.name, addresses: setup.primary.addresses,
-            protocolVersion: UInt16(ReplicationMessage.protocolVersion))
-        options.mayFollowLogins = setup.mayFollowLogins
         let site = try StandbySite(beside: defaultDatabase, home, of: setup.primary, directories, hosting)
-        connections = PrimaryConnections(to: setup.primary.addresses, setup.dialer)
-        loop = FollowerLoop(options, delay: setup.delay, site, connections, setup.record, directories, hosting)
+        connections = PrimaryConnections(toPrimary: setup.dialer, toMembers: setup.membership?.dialer ?? setup.dialer)
+        loop = FollowerLoop(setup, site, connections, directories, hosting)
+        setup.membership?.onReply { [connections] in connections.submit($0) }
+        loop.promote = { [weak self] in self?.beginPromotion() }
         loop.publish = { [weak self] status, report, open in
             guard let self else { return }
             // Only the calling thread changes `system`.
@@ -81,12 +90,12 @@ package final class StandbyDatabases: ServerDatabases {
         loop.enforce = { [weak self] accounts in self?.enforced.withLock { $0 = accounts } }
         registry.ofServer = self
         loop.begin()
-        connections.start()
         thread.withLock { $0 = DedicatedThread(name: "martlet-standby") { [loop] in loop.run() } }
     }
 
     package func close() {
         stopFollowing(forGood: false)
+        promotion.close()
         loop.closeDatabases()
         catalogWaits.close()
         registry.ofServer = nil
@@ -128,6 +137,7 @@ package final class StandbyDatabases: ServerDatabases {
             report.warnings.append("this standby is paused, and its disk fills: martlet cluster resume ends that")
         }
         report.complete(&status)
+        setup.membership?.complete(&status)
     }
 
     package func firstUnusedID(from lowest: DatabaseID) -> DatabaseID { lowest }
@@ -143,7 +153,9 @@ package final class StandbyDatabases: ServerDatabases {
     }
 
     /// Returns once the command is in force and in the status. Its target may not be reached yet.
-    package func obey(_ command: Delay.Command) async throws(GraphError) {
+    package func obey(_ command: Delay.Command) async throws(GraphError) { try await send(.delay(command)) }
+
+    private func send(_ command: StandbyCommand) async throws(GraphError) {
         let failure = await withCheckedContinuation { waiting in
             connections.submit(command) { waiting.resume(returning: $0) }
         }
@@ -181,67 +193,29 @@ package final class StandbyDatabases: ServerDatabases {
         }
     }
 
+    // MARK: Members
+
+    /// nil for a standby that is a single server.
+    var membership: StandbyMembership? { setup.membership }
+
+    /// Takes a member that is gone out of the standby.
+    package func remove(_ member: MemberID) async throws(GraphError) { try await send(.group(.remove(member))) }
+
     // MARK: Promotion
 
-    /// How far a database had come when the standby was promoted.
-    package struct Reached: Sendable {
-        package let name: String
-        /// nil if it has no store.
-        package let transaction: TransactionID?
-        /// When the primary ordered that, in ms since 1970.
-        package let orderedAt: Int64?
-        /// What the primary was last known to have beyond it, with the transactions that waited for the delay.
-        package let missingCount: UInt64
+    /// Makes this standby a primary of its own, which leaves the former one as it is.
+    package func detach() async throws(GraphError) -> [StandbyPromotion.Reached] {
+        try StandbyPromotion.requirePossible(beside: defaultDatabase, status)
+        if setup.membership == nil { beginPromotion() } else { try await send(.group(.promote)) }
+        return try await promotion.outcome()
     }
 
-    /// Makes this server a primary of its own, which leaves the former one as it is.
-    ///
-    /// The record on the disk decides: after a crash before it the server is a standby, and after it a primary.
-    package func detach() async throws(GraphError) -> [Reached] {
-        try await onOwnThread { [self] in Result { () throws(GraphError) in try detachBlocking() } }.get()
-    }
-
-    private func detachBlocking() throws(GraphError) -> [Reached] {
-        do throws(GraphError) { _ = try registry.accounts() } catch {
-            throw GraphError(
-                .invalidRequest, "this standby is not promoted, because it has no whole copy yet: \(error.message)")
+    /// The record on the disk decides: after a crash before it the server starts as a standby, and after it as a primary.
+    private func beginPromotion() {
+        promotion.begin(note: hosting.note, then: setup.onPromotion) { [self] () throws(GraphError) in
+            try setup.record.change { $0.isPromoted = true }
+            stopFollowing(forGood: true)
+            return registry.all.map { StandbyPromotion.Reached($0, status.databases[$0.id]) }
         }
-        guard defaultDatabase.status.isReadable else {
-            throw GraphError(
-                .invalidRequest, "this standby is not promoted, because it cannot read its default database")
-        }
-        try requireChosenEnd()
-        try setup.record.change { $0.isPromoted = true }
-        stopFollowing(forGood: true)
-        let known = status.databases
-        let reached = registry.all.map { database in
-            let store = try? database.pipeline.readableStore()
-            return Reached(
-                name: database.name, transaction: store?.applied.transactionID,
-                orderedAt: store.map(\.appliedWallClockMilliseconds).flatMap { $0 > 0 ? $0 : nil },
-                missingCount: known[database.id].map { $0.lagTransactions &+ $0.waitingCount } ?? 0)
-        }
-        for database in reached {
-            let end = database.transaction.map { "ends with \($0)" } ?? "has no store"
-            hosting.note(.warning, "\(database.name): \(end) at the promotion")
-        }
-        setup.onPromotion()
-        return reached
-    }
-
-    /// A promotion keeps what is served. Where transactions wait, an operator has to have said that this is the end.
-    private func requireChosenEnd() throws(GraphError) {
-        let status = status
-        if status.waitingCount > 0, !status.delay.isPaused {
-            throw GraphError(
-                .invalidRequest,
-                "this standby is not promoted, because \(status.waitingCount) transactions wait for its delay. Apply them with `martlet cluster resume --to-end`, or leave them out with `martlet cluster pause`"
-            )
-        }
-        guard status.isApplying else { return }
-        throw GraphError(
-            .invalidRequest,
-            "this standby is not promoted, because it has not reached its target: wait for that, or run `martlet cluster pause`"
-        )
     }
 }

@@ -25,6 +25,8 @@ package final class StandbyService: Sendable {
 
     /// After a crash the file may be so old. That only keeps more log.
     private static let savingInterval: Milliseconds = 10_000
+    /// A member of a standby that is away for longer may have to copy the stores from another one.
+    private static let memberSilenceMaximum: Milliseconds = 3_600_000
     /// A standby whose connection has broken without a word may have a second one for a while.
     private static let linkCountMaximum: Int = 2 * StandbyRoster.countMaximum
 
@@ -33,6 +35,8 @@ package final class StandbyService: Sendable {
     private let layout: InstallationLayout
     private let note: @Sendable (NoteLevel, String) -> Void
     private let roster: BriefMutex<StandbyRoster>
+    /// At a member of a standby: the other members. They are no standbys to an operator, and are not stored.
+    private let members: BriefMutex<StandbyRoster> = BriefMutex(StandbyRoster())
     /// Held while the file is written.
     private let saved: Mutex<(roster: StandbyRoster, at: Instant)>
     private let saving: BackgroundJob = BackgroundJob("notes of the standbys' positions")
@@ -104,6 +108,7 @@ package final class StandbyService: Sendable {
     }
 
     private func take(_ news: LinkSource.News) {
+        if StandbyName.isOfMember(news.name) { return takeOfMember(news) }
         let (before, after) = roster.withLock { roster in
             let before = Set(roster.entries.keys)
             roster.note(news, wallClock: wallClockMilliseconds())
@@ -120,9 +125,21 @@ package final class StandbyService: Sendable {
         if names != before || saved.withLock({ Instant.now >= $0.at + Self.savingInterval }) { save() }
     }
 
+    private func takeOfMember(_ news: LinkSource.News) {
+        let wallClock = wallClockMilliseconds()
+        members.withLock { members in
+            members.note(news, wallClock: wallClock)
+            for (name, entry) in members.entries where entry.silence(wallClock: wallClock) > Self.memberSilenceMaximum {
+                members.note(.left(name: name), wallClock: wallClock)
+            }
+        }
+        hold(for: roster.withLock { $0 })
+    }
+
     private func hold(for roster: StandbyRoster) {
         var positions: [String: [TransactionID]] = [:]
-        for (database, transaction) in roster.entries.values.flatMap(\.positions) {
+        let entries = Array(roster.entries.values) + members.withLock { $0.entries.values }
+        for (database, transaction) in entries.flatMap(\.positions) {
             positions[layout.path(of: database), default: []].append(transaction)
         }
         holds.replace(with: positions)
@@ -171,5 +188,13 @@ package final class StandbyService: Sendable {
         guard roster.withLock({ $0.entries[name] != nil }) else { return false }
         await onOwnThread { [self] in take(.left(name: name)) }
         return true
+    }
+}
+
+extension LinkSource.News {
+    fileprivate var name: String {
+        switch self {
+        case .left(let name), .report(let name, _, _): name
+        }
     }
 }

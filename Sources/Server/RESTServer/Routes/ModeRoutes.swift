@@ -35,6 +35,7 @@ struct ModeRoutes: Sendable {
     }
 
     private func requireCluster() throws(GraphError) {
+        if database.status.isStandby { throw .standbyHasNoMaster }
         guard database.status.mode == .single else { return }
         throw GraphError(.notClustered, "this server stands alone: change its setting read_only, or stop it")
     }

@@ -10,7 +10,7 @@ struct StandbyRoutes: Sendable {
     let database: Database
     let service: StandbyService?
 
-    private static let reached: [JSONField<StandbyDatabases.Reached>] = [
+    private static let reached: [JSONField<StandbyPromotion.Reached>] = [
         .text("name", "The name of the database") { $0.name },
         .number("tx", "Its last transaction; null if it has no store") { $0.transaction?.rawValue },
         .text("time", "When the primary ordered that") { $0.orderedAt.map(timestampText) },
@@ -91,4 +91,10 @@ struct StandbyRoutes: Sendable {
             json.endObject()
         }
     }
+}
+
+extension GraphError {
+    static let standbyHasNoMaster: GraphError = GraphError(
+        .invalidRequest,
+        "this server is a standby, which has no master and no modes: ask its primary, or see docs/operating/standby.md")
 }

@@ -237,6 +237,7 @@ struct StatusRoutes: Sendable {
         if database.status.mode == .single {
             throw GraphError(.notClustered, "this server stands alone: it is no member of a cluster")
         }
+        if database.status.isStandby { throw .standbyHasNoMaster }
         throw GraphError(.notImplemented, "this server cannot be asked to change its cluster")
     }
 
@@ -245,7 +246,11 @@ struct StatusRoutes: Sendable {
         guard case .integer(let id)? = try await call.parsedMap()["id"], let raw = UInt32(exactly: id) else {
             throw GraphError(.invalidRequest, "\"id\" must be the ha.server_id of a member")
         }
-        try await requireControl().removeMember(MemberID(raw))
+        if let standby = database.context.databases.ofStandby {
+            try await standby.remove(MemberID(raw))
+        } else {
+            try await requireControl().removeMember(MemberID(raw))
+        }
         return .noContent()
     }
 

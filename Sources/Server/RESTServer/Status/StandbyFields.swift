@@ -38,7 +38,12 @@ enum StandbyFields {
         .flag("paused", "Whether `martlet cluster pause` or a target holds it") { $0.status.delay.isPaused },
         .flag("applying", "Whether some transaction that waits is due, or before the target") { $0.status.isApplying },
         .number("waiting_tx", "Transactions of all databases that it has and delays") { $0.status.waitingCount },
-        .list("primary", "The members in `ha.standby_of`", source) { $0.status.sources },
+        .number("leader", "In a cluster: the member that follows the primary for all") {
+            $0.status.leader.map { UInt64($0.rawValue) }
+        },
+        .list("primary", "The members in `ha.standby_of`; in a cluster only at the leader", source) {
+            $0.status.sources
+        },
         .list("databases", "Those that are online at the primary, or as of the delay", followed) { own in
             own.status.databases.sorted { $0.key < $1.key }.map { ($0.value, own.now) }
         },

@@ -107,6 +107,21 @@ struct BackupAssembly: Sendable {
         }
     }
 
+    /// A member cannot do without it.
+    static func ofMember(
+        _ configuration: Configuration, _ security: PeerSecurity?, pipeline: any CommitPipeline, _ logger: Logger
+    ) async throws(GraphError) -> BackupAssembly {
+        let name = configuration.value(Settings.clusterName)
+        if let backup = try await start(
+            configuration, clusterName: name, security: security, pipeline: pipeline, logger)
+        {
+            return backup
+        }
+        throw GraphError(
+            .configuration,
+            "\(Settings.backupEnabled.name)=false: a member of a cluster must serve store copies; set it to true")
+    }
+
     func offer(_ databases: BackupService.Databases) { service.offer(databases) }
 
     func accept(_ relays: Relays) { service.relays = relays }

@@ -18,13 +18,9 @@ extension DatabaseFactories {
             logger.critical("this member cannot go on: \(error.message)")
             failure.set(error)
         }
-        let host = configuration.value(Settings.serverID).flatMap { UInt32(exactly: $0) }.map { MemberID($0) }
         let disks = try MemberDisks(configuration)
-        var coordinator: CoordinatorService?
-        if configuration.value(Settings.coordinator) != nil, configuration.value(Settings.coordination) != .etcd {
-            coordinator = try await CoordinatorService.start(
-                configuration, host: host, disks.fileSystem, logger: logger, onFailure: onFailure)
-        }
+        let coordinator = try await CoordinatorService.ofMember(
+            configuration, disks.fileSystem, logger, onFailure: onFailure)
         let parts: ClusterParts
         do throws(GraphError) {
             parts = try await ClusterParts.start(configuration, coordinator, disks, logger, onFailure: onFailure)
@@ -34,7 +30,7 @@ extension DatabaseFactories {
         }
         var assembly = DatabaseAssembly(
             WatchedMember(
-                member: parts.member, coordinators: parts.coordinators, announcements: parts.announcements),
+                member: parts.member, coordinators: parts.network.watch, announcements: parts.announcements),
             isClustered: true)
         assembly.control = parts.group
         assembly.cluster = (parts.group, onFailure)
@@ -42,12 +38,11 @@ extension DatabaseFactories {
         if let coordinator { assembly.coordinatorCounts = { coordinator.counts } }
         assembly.offerForBackups = { parts.backup.offer($0) }
         assembly.changeCoordinator = { address, isAdded throws(GraphError) in
-            try await parts.coordinators.change(isAdded ? .add(address) : .remove(address))
+            try await parts.network.watch.change(isAdded ? .add(address) : .remove(address))
         }
         assembly.httpIsListening = { host, port throws(GraphError) in
-            let announced = port == 0 ? "" : configuration.announced(HostPort(host: host, port: port)).description
             try parts.group.start(
-                httpAddress: configuration.value(Settings.webAdvertisedAddress) ?? announced,
+                httpAddress: configuration.advertisedHTTPAddress(host: host, port: port),
                 backupAddress: parts.backup.address)
         }
         assembly.boltIsListening = { address in
@@ -105,12 +100,9 @@ private struct MemberDisks: Sendable {
 private struct ClusterParts: Sendable {
     let member: ClusterMember
     let group: MemberGroup
-    let tcp: TCPNetwork
-    let loop: MemberLoop
+    let network: MemberNetwork
     let backup: BackupAssembly
     let relays: Relays
-    let etcd: EtcdCoordinator?
-    let coordinators: CoordinatorWatch
     let announcements: MemberAnnouncements
     let lifeline: Lifeline
     let watchdog: Watchdog
@@ -120,34 +112,9 @@ private struct ClusterParts: Sendable {
         _ configuration: Configuration, _ coordinator: CoordinatorService?, _ disks: MemberDisks, _ logger: Logger,
         onFailure: @escaping @Sendable (GraphError) -> Void
     ) async throws(GraphError) -> ClusterParts {
-        let (address, hostPort) = try configuration.requiredAddress(Settings.haServer)
-        if hostPort.port == 0 {
-            logger.warning(
-                "\(Settings.haServer.name)=\(address): no other member can reach this one: name a port"
-            )
-        }
+        let network = try await MemberNetwork(configuration, coordinator, logger)
+        let (security, fallback, watch) = (network.security, network.fallback, network.watch)
         let clusterName = configuration.value(Settings.clusterName)
-        let etcd =
-            configuration.value(Settings.coordination) == .etcd
-            ? try await EtcdCoordinator.make(configuration, clusterName: clusterName, logger) : nil
-        let coordinators =
-            etcd == nil
-            ? try configuration.required(Settings.coordinators, because: "it names all coordinators of the cluster")
-            : [EtcdCoordinator.address]
-        // Files that change are read, and told of, once in a process.
-        let security: PeerSecurity?
-        if let coordinator {
-            security = coordinator.security
-        } else {
-            security = try PeerSecurity.configured(configuration, logger)
-        }
-        let fallback = try PeerFallback.configured(configuration, logger)
-        let loop = MemberLoop.take()
-        let tcpOptions = TCPNetwork.Options(identity: .exact(address), fallback: fallback)
-        let tcp = TCPNetwork(ownAddress: address, options: tcpOptions, security: security, group: loop.loop)
-        let network = ProcessNetwork(tcp)
-        if let coordinator { network.setLocal(coordinator.address) { coordinator.receive($0) } }
-        if let etcd { network.setLocal(EtcdCoordinator.address) { etcd.receive($0) } }
         let fileSystem = disks.fileSystem
         let makeCopier: @Sendable (DatabaseID) -> any StoreCopier = { database in
             BackupStoreCopier(
@@ -155,62 +122,47 @@ private struct ClusterParts: Sendable {
                 logger: logger)
         }
         let member = try ClusterMember(
-            memberConfiguration(configuration, address, coordinators, clusterName),
-            fileSystem: fileSystem, network: network, thread: loop, copier: makeCopier(.default),
+            memberConfiguration(configuration, network.address, network.coordinators, clusterName),
+            fileSystem: fileSystem, network: network.frames, thread: network.loop, copier: makeCopier(.default),
             note: { logger.note($0, $1) }, onFailure: onFailure)
-        let group = MemberGroup(home: member, fileSystem: fileSystem, network: network, makeCopier: makeCopier)
-        let watch = CoordinatorWatch(
-            etcd == nil ? .coordinators : .etcd, coordinators: etcd == nil ? coordinators : [], address: address,
-            network: network, logger)
-        let announcements = MemberAnnouncements(of: member.id, network)
+        let group = MemberGroup(home: member, fileSystem: fileSystem, network: network.frames, makeCopier: makeCopier)
+        let announcements = MemberAnnouncements(of: member.id, network.frames)
         let receive: @Sendable ([UInt8]) -> Void = { frame in
             if group.received(frame) { return }
             if announcements.received(frame, { member.status }) { return }
             if watch.received(frame) { return }
             member.receive(frame)
         }
-        coordinator?.network.setLocal(address, receive: receive)
-        etcd?.setReceiver(receive)
-        tcp.setHandlers(
-            .init(
-                received: { [weak tcp] frame, peer in
-                    guard frame == MemberAnnouncements.question else { return receive(frame) }
-                    tcp?.answer(announcements.announcement(member.status), to: peer)
-                },
-                linkDown: { peer in
-                    watch.linkDown(peer)
-                    group.linkDown(peer)
-                },
-                connectionRefused: { group.connectionRefused($0) },
-                refused: { logger.warning("\($0)") }))
-        do {
-            _ = try await tcp.listen(on: configuration.listened(for: hostPort))
-            guard
-                let backup = try await BackupAssembly.start(
-                    configuration, clusterName: clusterName, security: security, pipeline: member, logger)
-            else {
-                throw GraphError(
-                    .configuration,
-                    "\(Settings.backupEnabled.name)=false: a member of a cluster must serve store copies; set it to true"
-                )
-            }
+        let handlers = TCPNetwork.Handlers(
+            received: { [weak tcp = network.tcp] frame, peer in
+                guard frame == MemberAnnouncements.question else { return receive(frame) }
+                tcp?.answer(announcements.announcement(member.status), to: peer)
+            },
+            linkDown: { peer in
+                watch.linkDown(peer)
+                group.linkDown(peer)
+            },
+            connectionRefused: { group.connectionRefused($0) },
+            refused: { logger.warning("\($0)") })
+        do throws(GraphError) {
+            try await network.listen(handlers, local: receive)
+            let backup = try await BackupAssembly.ofMember(configuration, security, pipeline: member, logger)
             let relays = Relays(ticket: group.relayTicket, security: security?.client, fallback: fallback) {
                 group.relayAddress(of: $0)
             }
             backup.accept(relays)
-            let lifeline = Lifeline(of: member, announcements, tcpOptions, security)
+            let lifeline = Lifeline(of: member, announcements, network.tcpOptions, security)
             let watchdog = Watchdog(of: group, disks.monitor, disks.ballast, lifeline)
             watchdog.start()
             return ClusterParts(
-                member: member, group: group, tcp: tcp, loop: loop, backup: backup, relays: relays, etcd: etcd,
-                coordinators: watch, announcements: announcements, lifeline: lifeline, watchdog: watchdog,
+                member: member, group: group, network: network, backup: backup, relays: relays,
+                announcements: announcements, lifeline: lifeline, watchdog: watchdog,
                 tasks: [watch.start(), announcements.start { member.status }])
         } catch {
-            await etcd?.close()
-            await tcp.close()
+            await network.close()
             await member.close()
-            loop.giveBack()
-            throw error as? GraphError ?? GraphError(.configuration, "\(Settings.haServer.name)=\(address): \(error)")
+            network.loop.giveBack()
+            throw error
         }
     }
 
@@ -228,10 +180,9 @@ private struct ClusterParts: Sendable {
         watchdog.stop()
         await lifeline.close()
         await backup.close()
-        await etcd?.close()
-        await tcp.close()
+        await network.close()
         // Nothing happens if its database has closed it.
         await member.close()
-        loop.giveBack()
+        network.loop.giveBack()
     }
 }

@@ -133,15 +133,20 @@ final class CoordinatorWatch: Sendable {
         for (level, text) in news { logger.note(level, text) }
     }
 
-    /// What is wrong, in a sentence; nil while they answer.
-    func problem(hasMaster: Bool = true) -> String? {
+    /// Since when they have not answered, in words; nil while they do.
+    var silence: String? {
         let state = state.withLock { $0 }
         guard Instant.now.milliseconds(since: state.answeredAt) > Self.patience else { return nil }
-        guard state.hasAnswered else {
-            return "\(keeper.silence) since the start: this member can neither join a cluster nor found one"
+        return "\(keeper.silence) since \(state.hasAnswered ? timestampText(state.answeredAtTime) : "the start")"
+    }
+
+    /// What is wrong, in a sentence; nil while they answer.
+    func problem(hasMaster: Bool = true) -> String? {
+        guard let silence else { return nil }
+        guard state.withLock({ $0.hasAnswered }) else {
+            return "\(silence): this member can neither join a cluster nor found one"
         }
-        let effect = hasMaster ? "a master that dies now has no successor" : "an election needs that"
-        return "\(keeper.silence) since \(timestampText(state.answeredAtTime)): \(effect)"
+        return "\(silence): \(hasMaster ? "a master that dies now has no successor" : "an election needs that")"
     }
 
     /// Logs when they fall silent and when they answer again. To be called about once a second.

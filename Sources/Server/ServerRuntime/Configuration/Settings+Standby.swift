@@ -6,7 +6,7 @@ internal import Transport
 extension Settings {
     static let standbyOf: OptionalSetting<[HostPort]> = OptionalSetting<[HostPort]>(
         "ha.standby_of", allowed: "host:port,… of the backup services of all members of the primary",
-        "Makes a single server a standby, which follows all databases of that primary and serves reads",
+        "Makes a server, or all members of a cluster, a standby, which follows all databases of that primary and serves reads",
         parse: { text in
             let names = Parse.addresses(text) ?? []
             let addresses = names.compactMap { HostPort($0) }.filter { $0.port != 0 }
@@ -14,8 +14,8 @@ extension Settings {
         })
     static let standbyName: OptionalSetting<String> = OptionalSetting<String>(
         "ha.standby_name", allowed: StandbyName.allowed,
-        "What the primary calls this standby; absent: the name of the machine, and the HTTP port",
-        parse: { StandbyName.isValid($0) ? $0 : nil })
+        "What the primary calls this standby; absent: the name of the machine and the HTTP port, or the first of its coordinators",
+        parse: { StandbyName.isValid($0) && !$0.hasPrefix("_") ? $0 : nil })
     static let standbySecretFile: OptionalSetting<String> = OptionalSetting<String>(
         "ha.standby_secret_file", allowed: "a path",
         "The secret of the primary; absent: this server's own secret or certificate", parse: Parse.text)

@@ -7,7 +7,7 @@ internal import Storage
 internal import Transport
 
 extension DatabaseFactories {
-    /// A single server that follows a primary.
+    /// A server that follows a primary, alone or as a member.
     static func standby(_ record: StandbyRecord, _ configuration: Configuration, _ logger: Logger)
         async throws(GraphError)
         -> DatabaseAssembly
@@ -37,10 +37,31 @@ extension DatabaseFactories {
         setup.mayFollowLogins = configuration.value(Settings.authEnabled) || configuration.isSet(Settings.authEnabled)
         setup.delay = delay
         logger.info("this server is the standby \(setup.name) of \(primary.addresses.joined(separator: ", "))")
-        var assembly = try await withBackups(home, configuration, logger)
+        var assembly: DatabaseAssembly
+        if configuration.value(Settings.mode) == .single {
+            assembly = try await withBackups(home, configuration, logger)
+        } else {
+            (assembly, setup.membership) = try await asMember(home, configuration, logger)
+        }
         assembly.standby = (home, setup)
         assembly.untilServing = { await home.untilReadable() }
         return assembly
+    }
+
+    /// After a throw the database is closed.
+    private static func asMember(_ home: StandbyDatabase, _ configuration: Configuration, _ logger: Logger)
+        async throws(GraphError) -> (DatabaseAssembly, StandbyMembership?)
+    {
+        var opened: StandbyMemberParts?
+        do throws(GraphError) {
+            let parts = try await StandbyMemberParts(configuration, logger)
+            opened = parts
+            return (try await parts.assembly(of: home, configuration, logger), parts.membership)
+        } catch {
+            await opened?.close()
+            await home.close()
+            throw error
+        }
     }
 
     /// For a server that is no standby, before it opens its stores.
@@ -65,8 +86,9 @@ extension Configuration {
         let layout = InstallationLayout(location: path(Settings.location))
         let key = Settings.standbyOf.name
         let recorded = try SideFile.read(beside: layout.location)
-        let hasStore = Store.exists(layout.location)
-        if recorded?.isPromoted == true, hasStore { return nil }
+        let isMember = value(Settings.mode) == .ha
+        // A member may have been promoted before it had a copy.
+        if recorded?.isPromoted == true, isMember || Store.exists(layout.location) { return nil }
         guard value(Settings.standbyOf) != nil else {
             guard recorded?.isPromoted == false else { return nil }
             throw GraphError(
@@ -74,13 +96,26 @@ extension Configuration {
                 "\(key) is missing, and \(layout.location) is a standby's. Set it again, also if the primary is gone. To make this server a primary, then run: martlet cluster promote --detach"
             )
         }
-        guard value(Settings.mode) == .single else {
-            throw GraphError(.configuration, "\(key): a standby is a single server; set \(Settings.mode.name)=SINGLE")
-        }
+        if isMember { try requireFitForStandbyMember(layout) }
         if let recorded, !recorded.isPromoted { return recorded }
         var record = StandbyRecord()
         record.unproven = try layout.databasesWithStores()
         return record
+    }
+
+    private func requireFitForStandbyMember(_ layout: InstallationLayout) throws(GraphError) {
+        guard value(Settings.standbyDelay) == 0 else {
+            throw GraphError(
+                .configuration,
+                "\(Settings.standbyDelay.name): only a standby that is a single server can have a delay. Remove it, or set \(Settings.mode.name)=SINGLE"
+            )
+        }
+        // What it has promised there would count after a promotion, for another history.
+        guard POSIXFileSystem().exists(layout.location + ".member") else { return }
+        throw GraphError(
+            .configuration,
+            "\(Settings.standbyOf.name): \(layout.location) is that of a member of a cluster that takes writes. To make it a standby's, move it away with the files beside it"
+        )
     }
 
     /// For a database inside a program, which could not be promoted.
@@ -92,9 +127,14 @@ extension Configuration {
     }
 
     fileprivate var standbyName: String {
-        let usual = "\(machineName?.prefix(90) ?? ""):\(value(Settings.webPort))"
-        return value(Settings.standbyName)
-            ?? (StandbyName.isValid(usual) ? usual : "standby:\(value(Settings.webPort))")
+        if let name = value(Settings.standbyName) { return name }
+        // All members of a standby must have the same one.
+        let ofCluster = value(Settings.coordinators)?.min() ?? value(Settings.clusterName)
+        let ofServer = "\(machineName?.prefix(90) ?? ""):\(value(Settings.webPort))"
+        let isMember = value(Settings.mode) == .ha
+        let usual = isMember ? ofCluster : ofServer
+        if StandbyName.isValid(usual), !usual.hasPrefix("_") { return usual }
+        return isMember ? "standby" : "standby:\(value(Settings.webPort))"
     }
 
     /// nil for plain text.
@@ -126,8 +166,8 @@ extension InstallationLayout {
     }
 }
 
-/// Reaches a primary through the backup services of its members.
-private struct BackupDialer: PrimaryDialer {
+/// Reaches other servers through their backup services.
+struct BackupDialer: PrimaryDialer {
     let security: TLSClient?
 
     func connect(to address: String) throws(GraphError) -> any LinkConnection {

@@ -48,6 +48,11 @@ package struct RollingRestart {
         guard members.contains(where: { $0.string("mode") == "HA" }) else {
             throw GraphError(.configuration, "this server is not in a cluster: stop it, and start it again")
         }
+        if members.contains(where: \.isStandby) {
+            throw GraphError(
+                .configuration,
+                "this is a standby: restart one member at a time, each once `martlet cluster status --check` passes")
+        }
         guard let storeID = members.lazy.compactMap({ $0.string("store_id") }).first else {
             throw GraphError(.unavailable, "no member has a store yet: see martlet cluster status")
         }

@@ -105,7 +105,7 @@ export function create() {
     if (!status) return;
     if (problem) return showWithoutContact(status);
     const isSingle = status.mode !== "HA";
-    for (const part of [comparison, branches]) part.hidden = isSingle;
+    for (const part of [comparison, branches]) part.hidden = isSingle || Boolean(status.standby);
     if (isSingle) {
       put(
         members,
@@ -130,6 +130,7 @@ export function create() {
       status.epoch,
       status.last,
       status.lag_tx,
+      status.standby?.leader,
       status.graph_comparison,
     ]);
     if (next === shown) return;
@@ -150,7 +151,7 @@ export function create() {
           ".",
         ),
     );
-    showComparison(status);
+    if (!status.standby) showComparison(status);
   }
 
   function table(status, isOnMaster) {

@@ -13,6 +13,7 @@ export function brief(status, problem) {
   if (problem) return { level: "bad", text: problem.status ? problem.message : "No response" };
   const { level } = assess(status);
   if (status.mode !== "HA") return { level, text: status.standby ? "Standby" : "Single server" };
+  if (status.standby) return { level, text: `Member ${status.server_id} · standby` };
   return { level, text: `Member ${status.server_id} · ${status.role === "pending" ? "no master" : status.role}` };
 }
 
@@ -34,7 +35,8 @@ export function assess(status, coordinatorCount, now = Date.now()) {
   }
   if (status.draining) note("warning", "This server is about to stop and wants no new work.");
   if (!status.readable) note("bad", "This server answers no queries now.");
-  if (status.mode === "HA") noteMembers(status, coordinatorCount, now, note);
+  if (status.standby) noteStandbyMembers(status, note);
+  else if (status.mode === "HA") noteMembers(status, coordinatorCount, now, note);
   if (status.standby) noteLag("This standby", status.standby, note);
   if (status.standby?.delay_ms) noteDelay(status.standby, note);
   for (const standby of status.standbys ?? []) noteLag(`The standby ${standby.name}`, standby, note);
@@ -52,6 +54,13 @@ export function assess(status, coordinatorCount, now = Date.now()) {
 function noteLag(subject, { lag_tx, lag_ms }, note) {
   const level = lag_ms > standbyLagMaximum ? "warning" : "good";
   note(level, `${subject} is behind by ${count(lag_tx, "transaction")}, and ${duration(lag_ms)} at most.`);
+}
+
+function noteStandbyMembers({ members, standby }, note) {
+  for (const { id, role } of members) {
+    if (role === "unreachable") note("warning", `Member ${id} is away.`);
+    else if (id === standby.leader) note("good", `Member ${id} follows the primary, and the others follow it.`);
+  }
 }
 
 function noteDelay({ delay_ms, waiting_tx }, note) {
@@ -136,6 +145,8 @@ export function distance(member, status) {
   if (member.role === "master") return null;
   if (member.role === "unreachable") return "away";
   if (member.role === "unknown") return "not heard";
+  if (status.standby && member.role === "pending") return "copies";
+  if (status.standby) return member.id === status.standby.leader ? "follows the primary" : "follows the leader";
   if (member.role === "pending" || !masterOf(status)) return "follows no master";
   const own = member.id === status.server_id;
   const missing = own

@@ -1,0 +1,190 @@
+import Coordination
+import FileSystem
+import GraphModel
+import Security
+import Standby
+import Storage
+import TestSupport
+
+/// A standby of three members, each with the real `StandbyGroup`. The primary is one server, and the coordinators are one table
+/// whose messages are late or lost.
+final class GroupSimulation {
+    final class Member {
+        let id: MemberID
+        let standby: SimulatedStandby
+        var group: StandbyGroup
+        var downUntil = Instant(nanoseconds: 0)
+        /// Until then it does not reach these.
+        var cuts: [String: Instant] = [:]
+        /// It has ended as a standby.
+        var isPromoted = false
+
+        init(_ id: MemberID, seed: UInt64) {
+            self.id = id
+            standby = SimulatedStandby(of: GroupSimulation.databases, memberCount: 1, seed: seed, id: id)
+            group = StandbyGroup(id, clusterName: "far", coordinators: ["c"], seed: seed, now: standby.now)
+        }
+
+        var address: String { "far:\(id.rawValue)" }
+        var positions: [DatabaseID: LogPosition] { standby.stores.mapValues(\.applied) }
+    }
+
+    static let databases: [DatabaseID] = [.default, .system, .firstCreated]
+    static let primary = "member:0"
+    static let coordinators = "c"
+    private static let tick: Milliseconds = 25
+
+    let members: [Member]
+    var hasFaults = true
+    var commitsData = true
+    private(set) var registers: [DatabaseID: ClusterRegister] = [:]
+    private(set) var leaderChangeCount = 0
+    private(set) var now = Instant(nanoseconds: 1 << 40)
+
+    private var random: SeededGenerator
+    private var histories: [DatabaseID: History] = [:]
+    private var requests: [(due: Instant, request: RegisterRequest, from: Member)] = []
+    private var replies: [(due: Instant, reply: RegisterReply, to: Member)] = []
+
+    init(seed: UInt64) throws {
+        random = SeededGenerator(seed: seed)
+        members = (1...3).map { Member(MemberID($0), seed: 10 * seed + UInt64($0)) }
+        for id in Self.databases { histories[id] = try History(hasSimulatedTimes: true) }
+        for member in members {
+            member.standby.check = { [unowned self, unowned member] in try check($0, at: $1, member) }
+        }
+    }
+
+    var leader: Member? { members.first { $0.id == registers[StandbyRegister.id]?.master } }
+    var running: [Member] { members.filter { now >= $0.downUntil && !$0.isPromoted } }
+    var commitCount: Int { histories.values.reduce(0) { $0 + $1.commits.count } }
+    var hasCaughtUp: Bool { running.allSatisfy { $0.positions == histories.mapValues(\.store.applied) } }
+
+    func count(of event: String) -> Int { members.reduce(0) { $0 + $1.standby.counts[event, default: 0] } }
+
+    func run(seconds: UInt64, until isDone: () -> Bool = { false }) throws {
+        for _ in 0..<(seconds * 1000 / Self.tick.rawValue) {
+            if isDone() { return }
+            now = now + Self.tick
+            for member in members { member.standby.now = now }
+            if commitsData { try commit() }
+            if hasFaults { try injectFault() }
+            for member in running { try step(member) }
+            stepCoordinators()
+        }
+    }
+
+    private func happens(oneIn count: Int) -> Bool { Int.random(in: 0..<count, using: &random) == 0 }
+    private func later(upTo limit: UInt64) -> Instant { now + Milliseconds(.random(in: 1...limit, using: &random)) }
+
+    private func commit() throws {
+        if happens(oneIn: 40) { try histories[.system]?.changePassword(now: now) }
+        for id in Self.databases where id != .system && happens(oneIn: 8) {
+            try histories[id]?.commit(now: now, users: histories[.system]?.last ?? .zero)
+        }
+    }
+
+    // MARK: Faults
+
+    private func injectFault() throws {
+        let member = members[Int.random(in: members.indices, using: &random)]
+        let others = [Self.primary, Self.coordinators] + members.map(\.address)
+        if happens(oneIn: 100), let other = others.randomElement(using: &random) {
+            member.cuts[other] = later(upTo: 8000)
+        }
+        if happens(oneIn: 250), !member.isPromoted { try crash(member, until: later(upTo: 8000)) }
+    }
+
+    func crash(_ member: Member, until end: Instant) throws {
+        try member.standby.crash()
+        member.downUntil = end
+        member.group = StandbyGroup(member.id, clusterName: "far", coordinators: ["c"], seed: random.next(), now: now)
+    }
+
+    private func reaches(_ member: Member, _ address: String) -> Bool { member.cuts[address].map { now >= $0 } ?? true }
+
+    // MARK: Steps
+
+    private func site(at address: String) -> ModelMember? {
+        guard address == Self.primary else { return running.first { $0.address == address }?.standby.asSource }
+        var site = ModelMember(histories.mapValues(\.store))
+        site.now = now
+        site.hasSimulatedClock = true
+        site.users = .inSystem(histories[.system]?.last ?? .zero, asOf: now)
+        for id in Self.databases { site.databases[id]?.age = 0 }
+        return site
+    }
+
+    private func step(_ member: Member) throws {
+        for link in try member.standby.choose(member.group.sources) {
+            if reaches(member, link.address), let site = site(at: link.address) {
+                try member.standby.step(member: link.source, site)
+            } else {
+                try member.standby.disconnect(from: link.source)
+            }
+        }
+        try member.standby.step()
+        let own = ClusterRegister.Member(id: member.id, address: member.address, backupAddress: member.address)
+        act(member) { $0.plan(as: own, member.standby.status, now: now, into: &$1) }
+        try checkLag(of: member)
+    }
+
+    private func act(_ member: Member, _ decide: (inout StandbyGroup, inout [StandbyGroup.Action]) -> Void) {
+        var actions: [StandbyGroup.Action] = []
+        decide(&member.group, &actions)
+        for action in actions {
+            switch action {
+            case .send(var request, let database, _):
+                request.database = database
+                if reaches(member, Self.coordinators) { requests.append((later(upTo: 60), request, member)) }
+            case .promote: member.isPromoted = true
+            case .note: break
+            }
+        }
+    }
+
+    private func stepCoordinators() {
+        let arrived = requests.filter { $0.due <= now }
+        requests.removeAll { $0.due <= now }
+        for (_, request, member) in arrived {
+            let before = registers[request.database] ?? ClusterRegister()
+            var outcome: RegisterReply.Outcome = request.operation == .read ? .value(before) : .conflict(before)
+            if let after = request.change(of: before) {
+                registers[request.database] = after
+                if after.master != before.master { leaderChangeCount += 1 }
+                outcome = .written(after)
+            }
+            if hasFaults, happens(oneIn: 20) { continue }
+            replies.append((later(upTo: 60), request.reply(outcome), member))
+        }
+        let answered = replies.filter { $0.due <= now }
+        replies.removeAll { $0.due <= now }
+        for (_, reply, member) in answered where running.contains(where: { $0 === member }) {
+            act(member) { $0.receive(reply, now: now, into: &$1) }
+        }
+    }
+
+    // MARK: What must hold
+
+    private func check(_ id: DatabaseID, at position: LogPosition, _ member: Member) throws {
+        guard let commit = histories[id]?[position.transactionID], commit.record.position == position else {
+            throw Violation(description: "\(id) at \(position) is no prefix of the primary's history")
+        }
+        guard try id == .system || commit.users <= member.standby.accounts().witnessed else {
+            throw Violation(description: "\(member.id) serves \(id) at \(position) before the users of \(commit.users)")
+        }
+    }
+
+    /// The lag is never told shorter than it is, but for the ways of messages: from the primary, the leader and another member.
+    private func checkLag(of member: Member) throws {
+        let slack = 3 * (SimulatedStandby.delayMaximum + 2 * Self.tick.rawValue)
+        for (id, database) in member.standby.status.databases {
+            guard let received = database.received, received > .zero, let lacked = histories[id]?[received.next] else {
+                continue
+            }
+            let told = database.lag.value(at: now).rawValue
+            guard told + slack < now.milliseconds(since: lacked.time).rawValue else { continue }
+            throw Violation(description: "\(member.id) tells a lag of \(told) ms at \(now), and lacks \(lacked.time)")
+        }
+    }
+}
