@@ -1,7 +1,9 @@
 """A standby of several members, with coordinators of its own."""
 
 import json
+import re
 import signal
+from types import SimpleNamespace
 
 import neo4j
 import pytest
@@ -114,3 +116,30 @@ def test_members_come_and_go_and_wrong_settings_are_named(start, client, tmp_pat
         near[2].end()
         near[2].configure({key: fourth.settings[key] for key in ["ha.standby_of", "ha.standby_plain_text"]})
         assert near[2].start().process.wait(60) != 0 and "move it away" in near[2].log()
+
+
+def test_one_command_starts_both_sides(tmp_path, client):
+    run = [
+        "cluster",
+        "run",
+        "--members",
+        1,
+        "--standby",
+        1,
+        "--no-proxy",
+        "--free-ports",
+        "--detach",
+        "--dir",
+        tmp_path,
+    ]
+    try:
+        ports = re.findall(r"status --from 127.0.0.1:(\d+)", command(*run))
+        near, far = (SimpleNamespace(http=int(port), password=None) for port in ports)
+        client.add(near)
+        assert client.count(far) == 1
+        command("cluster", "promote", "--detach", server=far)
+        client.add(far)
+        assert "cluster of its own" in command(*run)
+    finally:
+        command("cluster", "stop", "--dir", tmp_path)
+    assert not list(tmp_path.glob("*/pid"))

@@ -26,6 +26,9 @@ struct ClusterCommand: AsyncParsableCommand {
         @Option(help: "Number of members, 1 to 9.")
         var members = 3
 
+        @Option(help: ArgumentHelp("Also start a standby of so many members, with ports 100 higher.", valueName: "N"))
+        var standby: Int = 0
+
         @Option(help: "Directory of the cluster; what it holds already is used again.")
         var dir = "run/cluster"
 
@@ -51,7 +54,9 @@ struct ClusterCommand: AsyncParsableCommand {
         func run() async throws {
             var options = LocalCluster.Options()
             options.etcdEndpoints = etcd?.split(separator: ",").map(String.init) ?? []
+            guard (0...9).contains(standby) else { throw ValidationError("--standby \(standby): expected 0 to 9") }
             options.memberCount = members
+            options.standbyMemberCount = standby
             options.directory = dir
             options.usesFreePorts = freePorts
             options.isDetached = detach
@@ -72,7 +77,7 @@ struct ClusterCommand: AsyncParsableCommand {
         @Option(help: "Directory of the cluster.")
         var dir = "run/cluster"
 
-        func run() async throws { try await LocalCluster(existing: dir).stop() }
+        func run() async throws { try await LocalClusterRunner.stop(in: dir) }
     }
 
     struct Status: AsyncParsableCommand {

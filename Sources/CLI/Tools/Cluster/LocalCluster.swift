@@ -20,7 +20,15 @@ package struct LocalCluster: Sendable {
         package var etcdEndpoints: [String] = []
         /// Further settings for every member.
         package var settings: [(key: String, value: String)] = []
+        /// The members of a standby beside it; 0 for none.
+        package var standbyMemberCount: Int = 0
+        /// Whether these are the options of that standby. It shares the directory, so that relative paths mean the same.
+        var isStandby: Bool = false
         package init() {}
+
+        fileprivate var portsPath: String { directory + (isStandby ? "/standby-ports" : "/ports") }
+        /// What is added to the usual ports.
+        fileprivate var portOffset: Int { isStandby ? 100 : 0 }
     }
 
     package struct Member: Sendable {
@@ -56,11 +64,12 @@ package struct LocalCluster: Sendable {
     private var fileSystem: POSIXFileSystem { POSIXFileSystem() }
 
     /// A cluster that was laid out before, as it is: for stopping it.
-    package init(existing directory: String) throws(GraphError) {
+    package init(existing directory: String, isStandby: Bool = false) throws(GraphError) {
         var options = Options()
         options.directory = directory
+        options.isStandby = isStandby
         let ports: [Int]
-        do throws(FileError) { ports = try Self.readPorts(directory) } catch {
+        do throws(FileError) { ports = try Self.readPorts(options) } catch {
             throw GraphError(.configuration, "\(directory) holds no cluster: \(error)")
         }
         options.memberCount = max(0, (ports.count - 2) / 4)
@@ -69,9 +78,10 @@ package struct LocalCluster: Sendable {
 
     private init(_ options: Options, _ ports: [Int]) {
         self.options = options
+        let prefix = options.directory + (options.isStandby ? "/standby" : "/member")
         members = (0..<options.memberCount).map { index in
             Member(
-                id: index + 1, directory: options.directory + "/member\(index + 1)", httpPort: ports[4 * index],
+                id: index + 1, directory: "\(prefix)\(index + 1)", httpPort: ports[4 * index],
                 coordinatorPort: ports[4 * index + 1], replicationPort: ports[4 * index + 2],
                 backupPort: ports[4 * index + 3])
         }
@@ -79,8 +89,8 @@ package struct LocalCluster: Sendable {
         readPort = ports.last ?? 0
     }
 
-    private static func readPorts(_ directory: String) throws(FileError) -> [Int] {
-        let text = String(decoding: try POSIXFileSystem().readAll(directory + "/ports"), as: UTF8.self)
+    private static func readPorts(_ options: Options) throws(FileError) -> [Int] {
+        let text = String(decoding: try POSIXFileSystem().readAll(options.portsPath), as: UTF8.self)
         return text.split(whereSeparator: \.isWhitespace).compactMap { Int($0) }
     }
 
@@ -93,11 +103,12 @@ package struct LocalCluster: Sendable {
         do throws(FileError) {
             try fileSystem.createDirectory(options.directory)
             let wanted = 4 * options.memberCount + 2
-            var ports = fileSystem.exists(options.directory + "/ports") ? try Self.readPorts(options.directory) : []
+            var ports = fileSystem.exists(options.portsPath) ? try Self.readPorts(options) : []
             if ports.count != wanted {
-                ports = options.usesFreePorts ? try freePorts(wanted) : Self.usualPorts(options.memberCount)
+                let usual = Self.usualPorts(options.memberCount).map { $0 + options.portOffset }
+                ports = options.usesFreePorts ? try freePorts(wanted) : usual
                 let text = ports.map { "\($0)" }.joined(separator: " ")
-                try fileSystem.replace(options.directory + "/ports", with: Array(text.utf8))
+                try fileSystem.replace(options.portsPath, with: Array(text.utf8))
             }
             self.init(options, ports)
             bolt = try BoltProxy(for: self, besides: ports)
@@ -105,6 +116,7 @@ package struct LocalCluster: Sendable {
                 try fileSystem.createDirectory(member.directory)
                 try fileSystem.replace(member.configurationPath, with: Array(configuration(of: member).utf8))
             }
+            if options.isStandby { return }
             try fileSystem.replace(proxyConfigurationPath, with: Array(proxyConfiguration.utf8))
         } catch {
             throw GraphError(error)
@@ -154,11 +166,29 @@ package struct LocalCluster: Sendable {
         return lines.joined(separator: "\n") + "\n"
     }
 
-    var hasUsualPorts: Bool { members.first?.httpPort == Self.usualPorts(1).first }
+    var hasUsualPorts: Bool { members.first?.httpPort == Self.usualPorts(1)[0] + options.portOffset }
 
     /// Without a proxy: the usual one and those after it, where HTTP has the usual ones; else the kernel chooses.
     private func boltPort(of member: Member) -> Int {
-        bolt?.memberPorts[member.id - 1] ?? (hasUsualPorts ? BoltProxy.usualPort + member.id - 1 : 0)
+        bolt?.memberPorts[member.id - 1]
+            ?? (hasUsualPorts ? BoltProxy.usualPort + options.portOffset + member.id - 1 : 0)
+    }
+
+    /// Lays out the standby that the options ask for. Call it while this cluster runs, so that its ports are taken.
+    func makeStandby() throws(GraphError) -> LocalCluster? {
+        guard options.standbyMemberCount > 0 else { return nil }
+        var own = options
+        own.isStandby = true
+        own.memberCount = options.standbyMemberCount
+        own.usesProxy = false
+        own.etcdEndpoints = []
+        own.settings.append(("ha.standby_of", members.map { "127.0.0.1:\($0.backupPort)" }.joined(separator: ",")))
+        own.settings.append(("ha.standby_name", "standby"))
+        let isEncrypted = options.settings.contains { key, value in
+            key == "martlet.security.secret_file" || key == "ha.tls" && value == "true"
+        }
+        if !isEncrypted { own.settings.append(("ha.standby_plain_text", "true")) }
+        return try LocalCluster(own)
     }
 
     // MARK: Processes
@@ -240,7 +270,7 @@ package struct LocalCluster: Sendable {
             try? await Task.sleep(nanoseconds: 50_000_000)
         }
         for member in stopped { member.record.remove() }
-        if started?.hasProxy ?? true {
+        if started?.hasProxy ?? !options.isStandby {
             proxy?.terminate()
             proxyRecord.remove()
         }

@@ -19,6 +19,8 @@ package enum LocalClusterRunner {
         defer { watcher.cancel() }
         // What ran before this call goes on when it fails or ends.
         var started = LocalCluster.Started()
+        var standby: LocalCluster?
+        var startedOfStandby = LocalCluster.Started()
         do throws(GraphError) {
             for member in cluster.members {
                 if try cluster.start(member) { started.members.insert(member.id) }
@@ -28,8 +30,17 @@ package enum LocalClusterRunner {
             let hasProxy = try cluster.startProxy()
             started.hasProxy = hasProxy && !proxyRanBefore
             if hasProxy { await untilAnswering(cluster) }
+            standby = try cluster.makeStandby()
+            if let standby {
+                for member in standby.members where try standby.start(member) {
+                    startedOfStandby.members.insert(member.id)
+                }
+                try await untilServing(standby)
+            }
             print(try await description(of: cluster))
+            if let standby { print(try await description(ofStandby: standby)) }
         } catch {
+            await standby?.stop(only: startedOfStandby)
             await cluster.stop(only: started)
             let others = cluster.members.filter { !started.members.contains($0.id) && $0.process != nil }.map {
                 "\($0.id)"
@@ -42,7 +53,15 @@ package enum LocalClusterRunner {
         let isWhole = started.members.count == cluster.members.count
         print(isWhole ? "Ctrl-C stops it." : "Ctrl-C stops what this call has started; the rest goes on.")
         for await _ in stops { break }
+        await standby?.stop(only: startedOfStandby)
         await cluster.stop(only: started)
+    }
+
+    /// Stops a cluster that was left running, and its standby if it has one.
+    package static func stop(in directory: String) async throws(GraphError) {
+        let cluster = try LocalCluster(existing: directory)
+        await (try? LocalCluster(existing: directory, isStandby: true))?.stop()
+        await cluster.stop()
     }
 
     package static func untilServing(_ cluster: LocalCluster) async throws(GraphError) {
@@ -50,14 +69,15 @@ package enum LocalClusterRunner {
         while true {
             for member in cluster.members where member.process == nil {
                 let tail = cluster.logTail(member)
+                let name = "member \(member.id)" + (cluster.options.isStandby ? " of the standby" : "")
                 if let mark = tail.firstRange(of: "martlet: error: ") {
                     let reason = tail[mark.upperBound...].prefix { $0 != "\n" }
                     let advice = reason.contains("in use") ? " Stop the server that has it, or use --free-ports" : ""
-                    throw GraphError(.unavailable, "member \(member.id) has ended: \(reason)\(advice)")
+                    throw GraphError(.unavailable, "\(name) has ended: \(reason)\(advice)")
                 }
                 throw GraphError(
                     .unavailable,
-                    "member \(member.id) has ended; its log \(member.logPath) ends with:\n\(tail)")
+                    "\(name) has ended; its log \(member.logPath) ends with:\n\(tail)")
             }
             if cluster.members.allSatisfy(cluster.isReady), await isWhole(cluster) { return }
             if monotonicNanoseconds() > deadline {
@@ -85,8 +105,12 @@ package enum LocalClusterRunner {
         }
     }
 
-    /// One master, and every member counts.
+    /// One master, and every member counts. In a standby, every member follows.
     private static func isWhole(_ cluster: LocalCluster) async -> Bool {
+        if cluster.options.isStandby {
+            let views = (try? await ClusterTool.view(from: AdminClient([cluster.members[0].httpAddress]))) ?? []
+            return views.count == cluster.members.count && views.allSatisfy { $0.flag("caught_up") == true }
+        }
         guard
             let answer = try? await AdminClient().request(
                 "GET", cluster.members[0].httpAddress, "/hastatus"),
@@ -119,6 +143,21 @@ package enum LocalClusterRunner {
             lines.append("The addresses below are those of member 1. While it is down, use those of another member.")
         }
         return (lines + ["", ClusterTool.aligned(rows)]).joined(separator: "\n")
+    }
+
+    private static func description(ofStandby standby: LocalCluster) async throws(GraphError) -> String {
+        let http = standby.members[0].httpAddress
+        let client = try AdminClient([http])
+        let isPromoted = try await !ClusterTool.view(from: client).contains(where: \.isStandby)
+        let discovery = try await client.request("GET", http, "/").json
+        let program = invocation(of: standby.options.program)
+        var rows = [["Status:", "\(program) cluster status --from \(http)"]]
+        if let bolt = ClusterTool.member(discovery, "bolt_routing")?.scalarText {
+            rows.insert(["Drivers:", bolt], at: 0)
+        }
+        if !isPromoted { rows.append(["Promote:", "\(program) cluster promote --detach --from \(http)"]) }
+        let head = isPromoted ? "The former standby is a cluster of its own." : "Its standby serves reads."
+        return ["", head, "", ClusterTool.aligned(rows)].joined(separator: "\n")
     }
 
     /// How the user called the program, which need not be on the PATH.
