@@ -2,6 +2,7 @@
 
 import json
 import lzma
+import os
 import shutil
 import subprocess
 import time
@@ -52,6 +53,8 @@ VARIANTS = [
         "restore": {"from": "s3://b/p"},
     },
     {"restore": {"from": "/backups/daily", "claim": "old-backups"}},
+    {"standby": {"of": ["a.example.org:6362", "b.example.org:6362"], "secret": "primary"}},
+    {"standbyLinks": {"enabled": True, "annotations": {"a": "b"}, "from": [{"ipBlock": {"cidr": "10.1.0.0/16"}}]}},
 ]
 REFUSED = [
     {"members": 2},
@@ -59,6 +62,8 @@ REFUSED = [
     {"member": 3},
     {"auth": {"password": "short"}},
     {"serviceMonitor": {"enabled": True}},
+    {"standby": {"of": ["a.example.org"]}},
+    {"standbyLinks": {"enabled": True}},
 ]
 SERVICE_MONITORS = """
 apiVersion: apiextensions.k8s.io/v1
@@ -262,8 +267,40 @@ def a_single_server_is_backed_up_and_restored(place):
             restored.node.close()
 
 
+def a_standby_outlives_its_primary_and_is_promoted(place):
+    with api_server(place) as api:
+        near, far = Release(api, place, "near"), Release(api, place, "far")
+        quick = r"settings.martlet\.shutdown\.drain=0"
+        try:
+            near.change(quick)
+            near.node.rows("CREATE DATABASE sales WAIT")
+            near.node.rows("USE sales CREATE (:Kept)")
+            far.node.password = near.node.password
+            links = near.node.located("near-0,near-1,near-2", 6362)
+            far.change(quick, f"standby.of={{{links}}}", "standby.secret=near", "backup.enabled=true", "members=4")
+            lags = lambda: [(one["name"], one["lag_tx"]) for one in near.node.status()["standbys"]]
+            until("it has all", lambda: lags() == [("far.default", 0)])
+            assert "cannot leave a standby" in far.helm("members=3")
+
+            # Without a link its pods get ready, so they can be replaced.
+            near.node.close()
+            far.change("image.name=newer")
+            until("it serves all", lambda: all(one["applied_tx"] for one in far.node.status()["standby"]["databases"]))
+            far.back_up()
+            login = os.environ | {"NEO4J_PASSWORD": far.node.password}
+            promote = [PROGRAM, "cluster", "promote", "--detach", "--from", far.node.address(0)]
+            subprocess.run(promote, env=login, check=True, stdout=subprocess.DEVNULL)
+            far.change("standby.of=null")
+            far.node.rows("USE sales CREATE (:Kept)")
+            assert far.counts(["sales"]) == [2]
+        finally:
+            near.node.close()
+            far.node.close()
+
+
 CHECKS = [
     an_api_server_accepts_the_variants,
     a_cluster_lives_through_its_procedures,
     a_single_server_is_backed_up_and_restored,
+    a_standby_outlives_its_primary_and_is_promoted,
 ]

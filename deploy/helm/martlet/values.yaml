@@ -89,3 +89,18 @@ restore:
   from: ""
   # Every pod mounts it at /backups. So it must allow several nodes, or the pods must share one until it is taken out again.
   claim: ""
+
+# Makes it a standby of another installation, whose users it gets. After a promotion, take `of` out.
+standby:
+  # host:port of the backup service of each member of the primary.
+  of: []
+  # A secret whose key `cluster` is the primary's. Empty: this installation has the same one.
+  secret: ""
+
+# At a primary: a service NAME-N-link for the backup port of each member, by which a standby follows it.
+standbyLinks:
+  enabled: false
+  type: LoadBalancer
+  annotations: {}
+  # Who may reach those ports, as in the `from` of a policy.
+  from: []

@@ -14,3 +14,9 @@
 {{- if and .Values.serviceMonitor.enabled (not .Values.serviceMonitor.secret) }}
 {{- fail "metrics take a login: name serviceMonitor.secret" }}
 {{- end }}
+{{- if and .Values.standbyLinks.enabled .Values.networkPolicy.enabled (not .Values.standbyLinks.from) }}
+{{- fail "the network policy would let no standby in: name its addresses in standbyLinks.from" }}
+{{- end }}
+{{- if and .Values.standby.of (gt $count 0) (lt $count $former) }}
+{{- fail "members cannot leave a standby: promote it first, or install a smaller one" }}
+{{- end }}

@@ -35,4 +35,10 @@ spec:
         {{- if .Values.tls.secret }}
         - {port: https}
         {{- end }}
+    {{- if .Values.standbyLinks.enabled }}
+    # Standbys.
+    - from: {{- toYaml .Values.standbyLinks.from | nindent 8 }}
+      ports:
+        - {port: backup}
+    {{- end }}
 {{- end }}

@@ -59,6 +59,25 @@ spec:
     - {name: coordinator, port: 5001}
 {{- end }}
 {{- end }}
+{{- if .Values.standbyLinks.enabled }}
+{{- range until (include "martlet.count" . | int | default (include "martlet.formerCount" . | int)) }}
+---
+# A standby has a link to each member.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $.Release.Name }}-{{ . }}-link
+  {{- with $.Values.standbyLinks.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ $.Values.standbyLinks.type }}
+  publishNotReadyAddresses: true
+  selector: {statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ . }}}
+  ports:
+    - {name: backup, port: 6362}
+{{- end }}
+{{- end }}
 {{- if .Values.serviceMonitor.enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -106,6 +106,17 @@ spec:
             - name: MARTLET_ORG_NEO4J_SERVER_WEBSERVER_HTTPS_KEY_LOCATION
               value: /tls/tls.key
             {{- end }}
+            {{- $hasOwnSecret := and .Values.standby.of .Values.standby.secret }}
+            {{- with .Values.standby.of }}
+            - name: MARTLET_HA_STANDBY_OF
+              value: {{ join "," . | quote }}
+            - name: MARTLET_HA_STANDBY_NAME
+              value: {{ $name }}.$(NAMESPACE)
+            {{- end }}
+            {{- if $hasOwnSecret }}
+            - name: MARTLET_HA_STANDBY_SECRET_FILE
+              value: /primary/cluster
+            {{- end }}
             {{- with .Values.restore.from }}
             - name: MARTLET_RESTORE_FROM
               value: {{ quote . }}
@@ -140,7 +151,12 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
+            {{- if .Values.standby.of }}
+            # A standby is needed most when it has no link.
+            httpGet: {path: /hastatus/available, port: http}
+            {{- else }}
             httpGet: {path: /hastatus/ready, port: http}
+            {{- end }}
             # Longer than an election takes, also with slow disks.
             periodSeconds: 2
             failureThreshold: 4
@@ -150,6 +166,9 @@ spec:
             - {name: secrets, mountPath: /secrets, readOnly: true}
             {{- if .Values.tls.secret }}
             - {name: tls, mountPath: /tls, readOnly: true}
+            {{- end }}
+            {{- if $hasOwnSecret }}
+            - {name: primary, mountPath: /primary, readOnly: true}
             {{- end }}
             {{- if .Values.restore.claim }}
             - {name: backups, mountPath: /backups, readOnly: true}
@@ -166,6 +185,10 @@ spec:
         {{- with .Values.tls.secret }}
         - name: tls
           secret: {secretName: {{ . }}}
+        {{- end }}
+        {{- if $hasOwnSecret }}
+        - name: primary
+          secret: {secretName: {{ .Values.standby.secret }}, items: [{key: cluster, path: cluster}]}
         {{- end }}
         {{- with .Values.restore.claim }}
         - name: backups
