@@ -23,6 +23,7 @@ LONG_OVERLOAD: str = (
 )
 # And these, which repeat a test of `everything` with another target or at greater length.
 LONG_BACKUPS: str = "test_a_hundred_moments and bucket"
+LONG_STANDBYS = "test_drill or test_rare or test_a_member_that_was_ahead or test_members_come_and_go"
 LONG_TRANSACTIONS: str = "test_sixteen_clients and cluster-None"
 # `soak` leaves these out of its second pass, which has another seed and limit.
 FIXED_OVERLOAD: str = "test_large_store or test_extreme_shapes or test_crash_loops or test_overflow_disks"
@@ -109,7 +110,8 @@ def everything() -> list[Stage]:
         suite("manual"),
         suite("access", "-k", "not test_described"),
         *map(suite, ["logins", "neo4j_5", "monitoring", "matrix", "kubernetes", "algorithms", "shell", "drivers"]),
-        *map(suite, ["standby", "library", "tooling"]),
+        suite("standby", "-k", f"not ({LONG_STANDBYS})"),
+        *map(suite, ["library", "tooling"]),
         swift("exit", "--filter", EXIT_TEST),
         Group("reference", ["tools/generate/docs", "--check"]),
     ]
@@ -129,6 +131,7 @@ def soak() -> list[Stage]:
         suite(
             "standby", "-k", "test_faults", MARTLET_ROUNDS="100", MARTLET_SEED="2", MARTLET_STANDBYS="server,cluster"
         ),
+        suite("standby", "-k", LONG_STANDBYS),
         suite("package"),
         suite("containers"),
         suite("kubernetes", "chart"),

@@ -94,6 +94,11 @@ package struct FollowerStatus: Sendable {
         }
     }
 
+    /// A round may have to apply a very large transaction.
+    private static let roundTimeMaximum: Milliseconds = 15_000
+
+    /// When it was made; nil before the first plan.
+    var plannedAt: Instant?
     /// The members of the primary; empty at a member of a standby that is not its leader.
     package var sources: [Source] = []
     package var members: [MemberID: HeardMember] = [:]
@@ -111,6 +116,9 @@ package struct FollowerStatus: Sendable {
     package init() {}
 
     package var lagTransactions: UInt64 { databases.values.reduce(0) { $0 &+ $1.lagTransactions } }
+
+    /// Whether the thread that follows stands still, as it does while the disk hangs. Its links go on meanwhile.
+    package func isStalled(at now: Instant) -> Bool { plannedAt.map { now >= $0 + Self.roundTimeMaximum } ?? false }
 
     /// What the standby tells those that follow it: see ``Offer/age``.
     ///

@@ -149,6 +149,7 @@ extension SourceProfile {
         writer.write(allowsDatabases)
         writer.write(string: boltAddress)
         writer.write(string: memberBoltAddress)
+        writer.write(isStalled)
     }
 
     fileprivate init(_ reader: inout ByteReader) throws(MalformedBytes) {
@@ -158,6 +159,7 @@ extension SourceProfile {
         allowsDatabases = try reader.readBool()
         boltAddress = try reader.readString()
         memberBoltAddress = try reader.readString()
+        isStalled = try reader.readBool()
     }
 }
 

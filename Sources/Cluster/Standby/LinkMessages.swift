@@ -13,6 +13,8 @@ package struct SourceProfile: Sendable, Equatable {
     package var boltAddress: String = ""
     /// At a member of a standby: where its clients read. Empty while it is drained.
     package var memberBoltAddress: String = ""
+    /// At a standby: see ``FollowerStatus/isStalled(at:)``.
+    package var isStalled: Bool = false
 
     package init() {}
 }

@@ -75,7 +75,8 @@ struct Sources {
     }
 
     private func isHeardMember(_ source: Int, now: Instant) -> Bool {
-        all[source].member != nil && isDialled(source) && links[source]?.isHeard(now: now) == true
+        guard all[source].member != nil, isDialled(source), let link = links[source] else { return false }
+        return link.isHeard(now: now) && link.profile?.isStalled != true
     }
 
     private func chosen(now: Instant) -> [Int] { indices.filter { isChosen($0, now: now) } }
@@ -116,6 +117,7 @@ struct Sources {
 
     /// Why nothing may be taken from a member.
     private func objection(to profile: SourceProfile) -> String? {
+        if profile.isStalled { return "it stands still, and its disk may hang" }
         if profile.storeID == .none { return "it has no store yet" }
         if profile.storeID != installation {
             return
@@ -189,6 +191,7 @@ struct Sources {
     /// Without the databases.
     func status(now: Instant) -> FollowerStatus {
         var status = FollowerStatus()
+        status.plannedAt = now
         status.primary = lastProfile
         if case .members(let leader) = choice.origin { status.isWithoutLeader = !hears(leader, now: now) }
         status.sources = options.addresses.indices.filter(isDialled).map { source in

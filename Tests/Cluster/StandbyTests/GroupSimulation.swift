@@ -16,6 +16,8 @@ final class GroupSimulation {
         var downUntil = Instant(nanoseconds: 0)
         /// Until then it does not reach these.
         var cuts: [String: Instant] = [:]
+        /// Then it takes no steps, but still answers the others.
+        var hasHungDisk = false
         /// It has ended as a standby.
         var isPromoted = false
 
@@ -58,7 +60,9 @@ final class GroupSimulation {
     var leader: Member? { members.first { $0.id == registers[StandbyRegister.id]?.master } }
     var running: [Member] { members.filter { now >= $0.downUntil && !$0.isPromoted } }
     var commitCount: Int { histories.values.reduce(0) { $0 + $1.commits.count } }
-    var hasCaughtUp: Bool { running.allSatisfy { $0.positions == histories.mapValues(\.store.applied) } }
+    var hasCaughtUp: Bool {
+        running.allSatisfy { $0.hasHungDisk || $0.positions == histories.mapValues(\.store.applied) }
+    }
 
     func count(of event: String) -> Int { members.reduce(0) { $0 + $1.standby.counts[event, default: 0] } }
 
@@ -69,7 +73,7 @@ final class GroupSimulation {
             for member in members { member.standby.now = now }
             if commitsData { try commit() }
             if hasFaults { try injectFault() }
-            for member in running { try step(member) }
+            for member in running where !member.hasHungDisk { try step(member) }
             stepCoordinators()
         }
     }

@@ -52,6 +52,16 @@ import Testing
         #expect(simulation.hasCaughtUp)
     }
 
+    @Test func aLeaderWhoseDiskHangsIsReplaced() throws {
+        let simulation = try Self.settled()
+        try #require(simulation.leader).hasHungDisk = true
+        try simulation.run(seconds: 5)
+        simulation.commitsData = false
+        try simulation.run(seconds: 20) { simulation.hasCaughtUp }
+        #expect(simulation.hasCaughtUp)
+        #expect(simulation.leaderChangeCount == 2)
+    }
+
     @Test func aLeaderWithoutAWayToThePrimaryPassesItsPlaceOn() throws {
         let simulation = try Self.settled()
         try #require(simulation.leader).cuts[GroupSimulation.primary] = Self.never

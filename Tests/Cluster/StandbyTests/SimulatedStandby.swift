@@ -83,6 +83,7 @@ final class SimulatedStandby {
         var site = ModelMember(stores)
         site.now = now
         site.hasSimulatedClock = true
+        site.profile.isStalled = status.isStalled(at: now)
         site.users = stores[.system].map { .inSystem($0.applied.transactionID, asOf: now) } ?? .unknown
         for id in stores.keys { site.databases[id]?.age = status.age(of: id, now: now) }
         return site

@@ -20,6 +20,7 @@ import Testing
         var profile = SourceProfile()
         profile.storeID = StoreID(5)
         profile.asksForLogin = true
+        profile.isStalled = true
         profile.boltAddress = "near:7687"
         profile.memberBoltAddress = "far:7687"
         let offers: [DatabaseID: Offer] = [

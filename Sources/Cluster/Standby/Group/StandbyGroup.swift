@@ -9,7 +9,7 @@ package import GraphModel
 ///
 /// | the leader | then |
 /// | --- | --- |
-/// | is not heard, and no other member is current | the member that is furthest takes its place |
+/// | is not heard or stands still, and no other member is current | the member that is furthest takes its place |
 /// | has long had nothing from the primary | it passes its place on to the next member |
 ///
 /// A promotion has four steps. The register has each, so another leader can go on after a crash.

@@ -143,6 +143,7 @@ struct MemberSource: SourceSite, Sendable {
         profile.protocolVersion = version ?? UInt16(ReplicationMessage.protocolVersion)
         profile.allowsDatabases = allowsDatabases()
         profile.boltAddress = registry.isStandby ? primary?.boltAddress ?? "" : defaultDatabase.boltAddress
+        profile.isStalled = registry.ofStandby?.status.isStalled(at: now) ?? false
         profile.memberBoltAddress = registry.ofStandby?.membership?.boltAddress ?? ""
     }
 

@@ -126,8 +126,12 @@ package final class StandbyDatabases: ServerDatabases {
     package func isOpen(_ id: DatabaseID) -> Bool { findings.withLock { $0.open.contains(id) } }
 
     package func complete(_ status: inout DatabaseStatus, of id: DatabaseID) {
-        guard id == .default else { return }
         let findings = findings.withLock { $0 }
+        if findings.status.isStalled(at: .now) {
+            status.isCutOff = true
+            status.problem = "this standby stands still: its disk hangs, or it applies a very large transaction"
+        }
+        guard id == .default else { return }
         var report = findings.report
         let others = findings.status.databases.filter { $0.key != .default }.sorted { $0.key < $1.key }
         report.problems += others.compactMap { _, database in
