@@ -143,6 +143,37 @@ def test_databases_come_and_go_with_the_delay(start, client):
     until("the dropped one is gone", lambda: not list(Path(standby.store + ".databases").glob("2*")))
 
 
+@pytest.mark.parametrize("had_several", [True, False])
+def test_a_promotion_keeps_a_dropped_database_and_leaves_a_later_one_alone(start, client, had_several):
+    """Without several databases at the start, `system` comes as a copy while the default database is behind."""
+    primary = start(password=PASSWORD)
+    create_readers(client, primary, "ann")
+    standby = None if had_several else start(of=primary, settings=LONG)
+    client.run(primary, "CREATE DATABASE sales", "system")
+    standby = standby or start(of=primary, settings=LONG)
+    until("it has a copy", lambda: received(standby, "sales") >= 0)
+    client.add(primary, 2, "sales")
+    until_received(standby, client, primary, "sales", "system")
+    command(
+        "cluster", "resume", "--to-transaction", received(standby, "system"), "--database", "system", server=standby
+    )
+    command("cluster", "resume", "--to-transaction", received(standby, "sales"), "--database", "sales", server=standby)
+
+    for text in ["DROP DATABASE sales DESTROY DATA", "REVOKE ROLE reader FROM ann", "CREATE DATABASE staff"]:
+        client.run(primary, text, "system")
+    client.add(primary, 3, "staff")
+    until_received(standby, client, primary, "staff", "system")
+    command("cluster", "promote", "--detach", server=standby)
+
+    client = Client()
+    client.add(standby, 1, "sales")
+    assert client.count(standby, "sales") == 3
+    assert refusal(standby, "ann", "sales") == "Forbidden"
+    client.run(standby, "CREATE DATABASE staff", "system")
+    assert client.count(standby, "staff") == 0
+    until("it names the store", lambda: "databases/3" in str(standby.status()["warning"]))
+
+
 def test_a_short_delay_passes_and_shows_in_the_lag_of_readers_alone(start, client):
     primary = start()
     standby = start(of=primary, settings=LONG)

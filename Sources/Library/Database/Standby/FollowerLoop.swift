@@ -22,7 +22,7 @@ final class FollowerLoop: @unchecked Sendable {
     private let directories: DatabaseDirectories
     private let hosting: DatabaseHosting
     private let upkeep: BackgroundJob = BackgroundJob("changes of databases")
-    private let delayed: DelayedEntries
+    private let delay: DelayDriver
     private var follower: Follower
     /// nil for a standby that is a single server.
     private var group: GroupDriver?
@@ -54,10 +54,10 @@ final class FollowerLoop: @unchecked Sendable {
         self.hosting = hosting
         follower = Follower(setup.followerOptions, unproven: record.current.unproven)
         group = setup.membership.map { GroupDriver($0, note: hosting.note) }
-        delayed = DelayedEntries(Delay(length: setup.delay, isPaused: record.current.isPaused))
-        site.willClose = { [delayed] id in
+        delay = DelayDriver(setup, site, hosting)
+        site.willClose = { [queues = delay.entries] id in
             connections.endCopy(of: id)
-            delayed.close(id)
+            queues.close(id)
         }
     }
 
@@ -88,7 +88,7 @@ final class FollowerLoop: @unchecked Sendable {
 
     func leave() {
         withActions { follower.leave(into: &$0) }
-        delayed.endEmptyQueues()
+        delay.entries.endEmptyQueues()
     }
 
     func closeDatabases() { site.closeAll() }
@@ -112,7 +112,8 @@ final class FollowerLoop: @unchecked Sendable {
             group?.request(request, status, done: done)
         case .command(.delay(let command), let done):
             var failure: GraphError?
-            do throws(GraphError) { try obey(command) } catch { failure = error }
+            awaitApplied()
+            do throws(GraphError) { try delay.obey(command, held()) } catch { failure = error }
             answers.append { done(failure) }
         }
     }
@@ -125,7 +126,7 @@ final class FollowerLoop: @unchecked Sendable {
         if let group { follower.choose(group.sources) }
         withActions { status = follower.plan(held, now: now, wallClock: hosting.clock(), into: &$0) }
         connections.keep(follower.links)
-        status.delay = delayed.delay
+        status.delay = delay.entries.delay
         let members = group?.plan(status, now: now)
         status.leader = members?.leader
         for (id, _, pipeline) in followed {
@@ -152,7 +153,9 @@ final class FollowerLoop: @unchecked Sendable {
             var held = pipeline.held(as: name)
             held.isClosedAtPrimary = site.newest?.isOnline(id) == false
             do throws(GraphError) {
-                if let store = pipeline.store { try delayed.complete(&held, of: id, store, wallClock: hosting.clock()) }
+                if let store = pipeline.store {
+                    try delay.entries.complete(&held, of: id, store, wallClock: hosting.clock())
+                }
             } catch {
                 held.obstacle = error.message
                 held.keepsStore = true
@@ -175,14 +178,11 @@ final class FollowerLoop: @unchecked Sendable {
 
     /// Puts the users and the databases into force that have arrived, and may wait in a queue.
     private func noteNewest() {
-        let id: DatabaseID = site[.system]?.store == nil ? .default : .system
-        guard let store = site[id]?.store else { return }
         do throws(GraphError) {
-            if id == .system { site.newest = try delayed.newest(of: id, store) }
-            enforce(.success(try delayed.accountsInForce(of: id, store)))
+            enforce(.success(try delay.noteNewest()))
         } catch {
             enforce(.failure(GraphError(.unavailable, "this standby cannot read its newest users: \(error.message)")))
-            fail(id, error)
+            fail(delay.administering, error)
         }
     }
 
@@ -202,36 +202,12 @@ final class FollowerLoop: @unchecked Sendable {
         var hasApplied = false
         on(id) { pipeline throws(GraphError) in
             guard let store = pipeline.store else { return }
-            let records = try delayed.due(of: id, store, wallClock: wallClock)
+            let records = try delay.entries.due(of: id, store, wallClock: wallClock)
             guard !records.isEmpty, pipeline.takesEntries else { return }
             try apply(records, to: id, pipeline)
             hasApplied = true
         }
         return hasApplied
-    }
-
-    private func obey(_ command: Delay.Command) throws(GraphError) {
-        awaitApplied()
-        let held = held()
-        var served: [DatabaseID: Delay.Progress] = [:]
-        for (id, database) in held where site.serves(id) {
-            guard let store = site[id]?.store else { continue }
-            served[id] = Delay.Progress(
-                name: database.name, applied: store.applied.transactionID,
-                appliedAt: store.appliedWallClockMilliseconds, received: database.position.transactionID)
-        }
-        var delay = delayed.delay
-        let received = held.mapValues(\.position.transactionID)
-        try delay.obey(command, served: served, received: received, wallClock: hosting.clock())
-        // A full disk must not keep the wrong transaction coming.
-        if command == .pause { delayed.delay = delay }
-        do throws(GraphError) {
-            if record.current.isPaused != delay.isPaused { try record.change { $0.isPaused = delay.isPaused } }
-        } catch  where command == .pause {
-            throw GraphError(error.code, "the standby is paused, but a restart would end that: \(error.message)")
-        }
-        delayed.delay = delay
-        hosting.note(.info, "the standby \(command.effect)")
     }
 
     // MARK: Actions
@@ -247,7 +223,7 @@ final class FollowerLoop: @unchecked Sendable {
         case .send(let message, let source): links[source]?.send(message.encode())
         case .append(let records, let id):
             on(id) { pipeline throws(GraphError) in
-                let isDelayed = try delayed.take(records, of: id, try pipeline.readableStore())
+                let isDelayed = try delay.entries.take(records, of: id, try pipeline.readableStore())
                 if !isDelayed { return try apply(records, to: id, pipeline) }
                 if id == .system { reconcile(.databases) }
             }
