@@ -155,6 +155,7 @@ class StandbyMembers(Members):
         directory: str,
         settings: Mapping[str, object] | None = None,
         round_trip: float = 0,
+        program: str = PROGRAM,
         first_id: int = 1,
     ) -> None:
         os.makedirs(directory, exist_ok=True)
@@ -163,7 +164,7 @@ class StandbyMembers(Members):
             own["martlet.security.secret_file"] = self.secret = f"{directory}/cluster.secret"
             with open(self.secret, "w") as file:
                 file.write(os.urandom(24).hex())
-        super().__init__(PROGRAM, directory, own | dict(settings or {}))
+        super().__init__(program, directory, own | dict(settings or {}))
         for number, member in enumerate(self, first_id):
             member.configure({"ha.server_id": number})
 
