@@ -94,8 +94,10 @@ class Cluster:
 class Martlet(Cluster):
     protocol = Protocol.BOLT
 
-    def __init__(self, stack: ExitStack, directory: str, program: str) -> None:
-        members = start_cluster(stack, program, directory, {"ha.protocol_version": 5})
+    def __init__(
+        self, stack: ExitStack, directory: str, program: str, settings: dict[str, object] | None = None
+    ) -> None:
+        members = start_cluster(stack, program, directory, {"ha.protocol_version": 5} | (settings or {}))
         self.members = members
         self.pids = [member.process.pid for member in members]
         self.port = members[0].bolt

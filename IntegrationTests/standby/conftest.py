@@ -56,7 +56,7 @@ class Client:
 
 
 def command(*words, server=None, code=0):
-    """What the program prints. Without a code it may fail, and then prints nothing."""
+    """What the program prints. `code` may be several. Without any it may fail, and then prints nothing."""
     if server:
         words += ("--from", f"127.0.0.1:{server.http}")
     login = {"NEO4J_USERNAME": "neo4j", "NEO4J_PASSWORD": server.password} if server and server.password else {}
@@ -65,7 +65,7 @@ def command(*words, server=None, code=0):
     )
     if code is None:
         return "" if done.returncode else done.stdout
-    assert done.returncode == code, done.stdout + done.stderr
+    assert done.returncode in (code if isinstance(code, tuple) else [code]), done.stdout + done.stderr
     return done.stdout + done.stderr
 
 

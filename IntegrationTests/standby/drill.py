@@ -1,7 +1,8 @@
 """The drill of docs/operating/standby.md, on six machines that are network namespaces.
 
 Two regions of three members are 100 ms apart. Drivers write to several databases, with logins. Then the first region vanishes
-without closing a connection. Usage: drill.py DIRECTORY. Exits with 77 where there are no namespaces.
+without closing a connection, and comes back by a planned switch.
+Usage: drill.py DIRECTORY. Exits with 77 where there are no namespaces.
 """
 
 import itertools
@@ -199,6 +200,23 @@ def go_back(regions, writers):
             assert keys(near, database) == keys(far, database)
 
 
+def switch_back(regions):
+    """The first region takes the writes again, and this time nothing is lost."""
+    with regions.driver(FAR) as far:
+        for database in DATABASES:
+            run(far, "CREATE (:Item {k: 0})", database)
+        before = [keys(far, database) for database in DATABASES]
+    start = time.monotonic()
+    switch = regions.command(NEAR, "promote", "--switch", "--primary", regions.addresses(FAR, 7474))
+    assert switch.returncode == 0, switch.stderr
+    with regions.driver(NEAR) as near:
+        for database in DATABASES:
+            run(near, "CREATE (:AfterSwitch)", database)
+        print(f"{switch.stdout}\nall databases have taken a write after {time.monotonic() - start:.1f} s")
+        regions.until_well(FAR)
+        assert [keys(near, database) for database in DATABASES] == before
+
+
 def main(place):
     network.enter_namespaces()
     if not network.are_namespaces_here():
@@ -209,6 +227,7 @@ def main(place):
     promote(regions)
     check_data_and_users(regions, writers, lost_at)
     go_back(regions, writers)
+    switch_back(regions)
     print("the drill has passed")
     # The kernel ends all processes of the namespace with this one.
     return 0

@@ -23,7 +23,9 @@ LONG_OVERLOAD: str = (
 )
 # And these, which repeat a test of `everything` with another target or at greater length.
 LONG_BACKUPS: str = "test_a_hundred_moments and bucket"
-LONG_STANDBYS = "test_drill or test_rare or test_a_member_that_was_ahead or test_members_come_and_go"
+LONG_STANDBYS = (
+    "test_drill or test_rare or test_interrupted_switches or test_a_member_that_was_ahead or test_members_come_and_go"
+)
 LONG_TRANSACTIONS: str = "test_sixteen_clients and cluster-None"
 # `soak` leaves these out of its second pass, which has another seed and limit.
 FIXED_OVERLOAD: str = "test_large_store or test_extreme_shapes or test_crash_loops or test_overflow_disks"

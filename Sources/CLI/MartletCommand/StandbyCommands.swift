@@ -9,8 +9,9 @@ extension ClusterCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             abstract: "Make a standby a primary.",
             discussion: """
-                What the standby has not got is lost to it, and it cannot follow again without a new copy. It says how far each \
-                database had come, and returns when the server takes writes. Its clients have to connect again.
+                With --switch nothing is lost: the primary stops writing, and follows the standby afterwards. If the command \
+                is interrupted, repeat it or add --undo. With --detach, what the standby has not got is lost to it. Either \
+                returns when the standby takes writes. Clients have to connect again.
                 """)
 
         @Option(help: ArgumentHelp("HTTP address of the standby.", valueName: "host:port"))
@@ -18,17 +19,42 @@ extension ClusterCommand {
 
         @OptionGroup var trust: TrustOptions
 
-        @Flag(help: "Leave the former primary as it is: if it runs, it goes on taking writes. Required.")
+        @Flag(help: "Leave the former primary as it is: if it runs, it goes on taking writes.")
         var detach: Bool = false
 
+        @Flag(name: .customLong("switch"), help: "Have the primary and the standby change places.")
+        var switches: Bool = false
+
+        @Option(help: ArgumentHelp("With --switch: HTTP address of the primary.", valueName: "host:port"))
+        var primary: String?
+
+        @Option(
+            help: ArgumentHelp(
+                "With --switch: where the primary reaches the standby's backup services; absent: where they say.",
+                valueName: "host:port,…"))
+        var standbyAt: String?
+
+        @Flag(help: "With --switch: have the primary take writes again after a switch that was interrupted.")
+        var undo: Bool = false
+
         func validate() throws {
-            guard detach else {
-                throw ValidationError("a promotion does not stop the former primary: accept that with --detach")
+            guard detach != switches else {
+                throw ValidationError(
+                    "Say --switch, or --detach if the former primary is gone or may go on taking writes.")
+            }
+            if switches, primary == nil { throw ValidationError("--switch needs --primary.") }
+            if detach, primary != nil || standbyAt != nil || undo {
+                throw ValidationError("--primary, --standby-at and --undo go with --switch.")
             }
         }
 
         func run() async throws {
-            try await StandbyTool.detach(trust.client(for: from)) { StandardStream.output.writeLine($0) }
+            let standby = try trust.client(for: from)
+            let say: (String) -> Void = { StandardStream.output.writeLine($0) }
+            guard let primary else { return try await StandbyTool.detach(standby, say: say) }
+            let change = PlannedSwitch(to: standby, from: try trust.client(for: primary), say: say)
+            if undo { return try await change.undo() }
+            try await change.finish(reachingStandbyAt: standbyAt?.split(separator: ",").map(String.init))
         }
     }
 

@@ -5,6 +5,8 @@ package struct ClusterModes: Sendable, Equatable {
     package enum Change: Sendable, Equatable {
         case readOnly(Bool)
         case holdDrain(of: MemberID, Bool)
+        /// Has no effect unless the cluster is read-only.
+        case stepDown
     }
 
     /// No master orders a client's transaction.
@@ -15,12 +17,15 @@ package struct ClusterModes: Sendable, Equatable {
     package var chosenMaster: MemberID?
     /// The cluster was founded on empty stores, by a release with several databases. So it allows CREATE DATABASE.
     package var isBornWithDatabases: Bool = false
+    /// Its members are to become a standby. It stays read-only until a promotion founds it anew.
+    package var hasSteppedDown: Bool = false
 
     package init() {}
 
     package mutating func apply(_ change: Change) {
         switch change {
-        case .readOnly(let isOn): isReadOnly = isOn
+        case .readOnly(let isOn): isReadOnly = isOn || hasSteppedDown
+        case .stepDown: hasSteppedDown = isReadOnly
         case .holdDrain(let member, true): heldDrains.insert(member)
         case .holdDrain(let member, false): heldDrains.remove(member)
         }
@@ -40,6 +45,7 @@ extension ClusterRegister {
                 let flags = ModeFlags(storedIn: member.storeID)
                 if flags.contains(.readOnly) { modes.isReadOnly = true }
                 if flags.contains(.bornWithDatabases) { modes.isBornWithDatabases = true }
+                if flags.contains(.steppedDown) { modes.hasSteppedDown = true }
                 if flags.contains(.heldDrain) { modes.heldDrains.insert(member.id) }
                 if flags.contains(.chosenMaster), member.id == master { modes.chosenMaster = member.id }
             }
@@ -49,6 +55,7 @@ extension ClusterRegister {
             for (index, member) in members.enumerated() {
                 var flags: ModeFlags = newValue.isReadOnly ? .readOnly : []
                 if newValue.isBornWithDatabases { flags.insert(.bornWithDatabases) }
+                if newValue.hasSteppedDown { flags.insert(.steppedDown) }
                 if newValue.heldDrains.contains(member.id) { flags.insert(.heldDrain) }
                 if newValue.chosenMaster == member.id { flags.insert(.chosenMaster) }
                 if flags != ModeFlags(storedIn: member.storeID) { members[index].storeID = flags.stored }
@@ -64,6 +71,7 @@ private struct ModeFlags: OptionSet {
     static let heldDrain = Self(rawValue: 2)
     static let chosenMaster = Self(rawValue: 4)
     static let bornWithDatabases: Self = Self(rawValue: 8)
+    static let steppedDown: Self = Self(rawValue: 16)
 
     /// The upper seven bytes, "MARTLET". Store ids are random, so one in 2^56 begins like this.
     private static let marker: UInt64 = 0x4D_41_52_54_4C_45_54

@@ -56,7 +56,7 @@ package struct Follower: Sendable {
 
     // MARK: Events
 
-    /// For a member of a standby cluster. A single server always follows the primary.
+    /// Until the first call it follows the primary.
     package mutating func choose(_ choice: SourceChoice) { sources.choose(choice) }
 
     package mutating func connected(to source: Int) { sources.links[source] = PrimaryLink() }
@@ -205,13 +205,15 @@ package struct Follower: Sendable {
 
     private mutating func plan(_ id: DatabaseID, _ held: HeldDatabase, now: Instant, _ actions: inout [FollowerAction])
     {
-        let candidates = sources.candidates(for: id, now: now)
+        let candidates =
+            held.hasStore ? sources.candidates(for: id, now: now) : sources.candidatesForFirstCopy(of: id, now: now)
         // A primary with one database has none.
         if id == .system, !held.hasStore, candidates.isEmpty, databases[id] == nil { return }
         var database = databases[id] ?? FollowedDatabase(now: now)
         database.committed = candidates.map(\.offer.committed).max() ?? database.committed
         if held.hasStore { database.meter.advance(to: held.position.transactionID) }
-        let mayCopy = id == .system || database.stage == .idle && copyCount < Self.copyCountMaximum
+        let hasTurn = id == .system || database.stage == .idle && copyCount < Self.copyCountMaximum
+        let mayCopy = hasTurn && sources.choice.allowsCopies
         let isSourceChosen = database.source.map { sources.isChosen($0, now: now) } ?? true
         let mayTake = mayTake(id) && !held.isClosedAtPrimary && isSourceChosen
         switch database.nextStep(held, among: candidates, mayTake: mayTake, mayCopy: mayCopy, now: now) {

@@ -112,10 +112,34 @@ package struct FollowerStatus: Sendable {
     package var delay: Delay = Delay()
     /// See ``StandbyRegister/leader``.
     package var leader: MemberID?
+    /// `.none` at a member that has not read the register.
+    package var id: StandbyID = .none
+    /// For a former primary.
+    package var succession: Succession?
+    /// What the members of the primary say that can be followed now.
+    var primaryProfiles: [SourceProfile] = []
 
     package init() {}
 
     package var lagTransactions: UInt64 { databases.values.reduce(0) { $0 &+ $1.lagTransactions } }
+
+    /// Whether its primary has stepped down for it, or it for a successor that is not promoted yet.
+    package var isInSwitch: Bool {
+        let isSuccessor = id != .none && primaryProfiles.contains { $0.successor == id }
+        guard let succession else { return isSuccessor }
+        return isSuccessor || !succession.isGiven || primaryProfiles.contains { $0.standbyID == succession.successor }
+    }
+
+    /// Step 4 of a ``Succession``. Throws `.unavailable` unless the primary has given way to this standby, and has nothing more.
+    package func requireLeaveToSucceed() throws(GraphError) {
+        guard id != .none, primaryProfiles.contains(where: { $0.successor == id && $0.hasGivenWay }) else {
+            throw GraphError(.unavailable, "this server has not heard that the primary has given way to it")
+        }
+        guard let behind = databases.values.first(where: { $0.received == nil || $0.lagTransactions > 0 }) else {
+            return
+        }
+        throw GraphError(.unavailable, "this server still lacks transactions of \(behind.name)")
+    }
 
     /// Whether the thread that follows stands still, as it does while the disk hangs. Its links go on meanwhile.
     package func isStalled(at now: Instant) -> Bool { plannedAt.map { now >= $0 + Self.roundTimeMaximum } ?? false }
@@ -126,6 +150,14 @@ package struct FollowerStatus: Sendable {
     package func age(of id: DatabaseID, now: Instant) -> Milliseconds? {
         guard let database = databases[id], database.state == .following, database.problem == nil else { return nil }
         return isWithoutLeader ? nil : database.lag.value(at: now)
+    }
+
+    /// What the standby tells those that follow it: see ``Offer/committed``.
+    ///
+    /// In a switch the two sides follow each other. They tell only what they have, so that neither hears its own words again.
+    package func committed(of id: DatabaseID) -> TransactionID {
+        guard let database = databases[id], let received = database.received else { return .zero }
+        return isInSwitch ? received : TransactionID(received.rawValue &+ database.lagTransactions)
     }
 
     /// Of the databases that have a store.

@@ -150,6 +150,9 @@ extension SourceProfile {
         writer.write(string: boltAddress)
         writer.write(string: memberBoltAddress)
         writer.write(isStalled)
+        writer.write(standbyID.rawValue)
+        writer.write(successor.rawValue)
+        writer.write(hasGivenWay)
     }
 
     fileprivate init(_ reader: inout ByteReader) throws(MalformedBytes) {
@@ -160,6 +163,9 @@ extension SourceProfile {
         boltAddress = try reader.readString()
         memberBoltAddress = try reader.readString()
         isStalled = try reader.readBool()
+        standbyID = StandbyID(try reader.read())
+        successor = StandbyID(try reader.read())
+        hasGivenWay = try reader.readBool()
     }
 }
 

@@ -15,6 +15,11 @@ package struct SourceProfile: Sendable, Equatable {
     package var memberBoltAddress: String = ""
     /// At a standby: see ``FollowerStatus/isStalled(at:)``.
     package var isStalled: Bool = false
+    /// `.none` at a primary.
+    package var standbyID: StandbyID = .none
+    /// At a former primary: see ``Succession``.
+    package var successor: StandbyID = .none
+    package var hasGivenWay: Bool = false
 
     package init() {}
 }

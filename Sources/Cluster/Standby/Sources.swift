@@ -152,7 +152,20 @@ struct Sources {
     }
 
     func candidates(for database: DatabaseID, now: Instant) -> [FollowedDatabase.Candidate] {
-        chosen(now: now).compactMap { source in
+        candidates(among: chosen(now: now), for: database, now: now)
+    }
+
+    /// For a database without a store. A copy from another member of the standby spares the distance.
+    func candidatesForFirstCopy(of database: DatabaseID, now: Instant) -> [FollowedDatabase.Candidate] {
+        let members = choice.origin == .primary ? indices.filter { isHeardMember($0, now: now) } : []
+        let nearby = candidates(among: members, for: database, now: now)
+        return nearby.isEmpty ? candidates(for: database, now: now) : nearby
+    }
+
+    private func candidates(among sources: [Int], for database: DatabaseID, now: Instant) -> [FollowedDatabase
+        .Candidate]
+    {
+        sources.compactMap { source in
             guard let offer = links[source]?.offers[database], problem(of: source, now: now) == nil else { return nil }
             return FollowedDatabase.Candidate(source: source, offer: offer)
         }
@@ -197,6 +210,8 @@ struct Sources {
         status.sources = options.addresses.indices.filter(isDialled).map { source in
             FollowerStatus.Source(address: all[source].address, problem: problem(of: source, now: now))
         }
+        let followed = options.addresses.indices.filter { isDialled($0) && problem(of: $0, now: now) == nil }
+        status.primaryProfiles = followed.compactMap { links[$0]?.profile }
         for source in indices where isHeardMember(source, now: now) {
             guard let member = all[source].member, let link = links[source] else { continue }
             status.members[member] = HeardMember(

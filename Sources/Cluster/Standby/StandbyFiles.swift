@@ -16,23 +16,50 @@ package struct StandbyRecord: Sendable, Equatable {
     /// The databases whose stores may have what the primary lacks: they were there before the server became a standby, or a
     /// member has had another history. A copy does not replace such a store, but sets it aside.
     package var unproven: Set<DatabaseID> = []
+    /// It counts only at a single server. That of a cluster is in its ``StandbyRegister``.
+    package let id: StandbyID
+    /// For a former primary. At a member only the addresses count.
+    package var succession: Succession?
+    /// What `ha.standby_of` was when the server stepped down. It counts again once it is something else.
+    package var supersededAddresses: [String] = []
 
-    package init() {}
+    package init(id: StandbyID) { self.id = id }
+
+    /// Those of the primary's backup services; empty if nothing names any.
+    package func addresses(configured: [String]) -> [String] {
+        guard let succession, configured.isEmpty || configured == supersededAddresses else { return configured }
+        return succession.addresses
+    }
 
     package func encode() -> [UInt8] {
         Self.format.encode { writer in
+            writer.write(id.rawValue)
             writer.write(isPromoted)
             writer.write(isPaused)
             writer.write(UInt32(unproven.count))
             for database in unproven.sorted() { writer.write(database.rawValue) }
+            writer.write(succession != nil)
+            guard let succession else { return }
+            writer.write(succession.successor.rawValue)
+            writer.write(succession.isGiven)
+            for addresses in [succession.addresses, supersededAddresses] {
+                writer.write(string: addresses.joined(separator: ","))
+            }
         }
     }
 
     package init(decoding bytes: [UInt8]) throws(MalformedBytes) {
         var reader = try Self.format.body(of: bytes)
+        id = StandbyID(try reader.read())
         isPromoted = try reader.readBool()
         isPaused = try reader.readBool()
         for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) { unproven.insert(try reader.readDatabase()) }
+        guard try reader.readBool() else { return }
+        let successor = StandbyID(try reader.read())
+        let isGiven = try reader.readBool()
+        succession = Succession(to: successor, at: try reader.readString().split(separator: ",").map(String.init))
+        succession?.isGiven = isGiven
+        supersededAddresses = try reader.readString().split(separator: ",").map(String.init)
     }
 }
 

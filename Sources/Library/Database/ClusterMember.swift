@@ -43,6 +43,7 @@ public final class ClusterMember: CommitPipeline {
     let snapshot = BriefMutex(MemberSnapshot())
     /// The mode of the snapshot, which every write looks at.
     private let hasReadOnlyMode: Atomic<Bool> = Atomic(false)
+    let stepDownWatch: BriefMutex<StepDownWatch?> = BriefMutex(nil)
     /// nil for the default database.
     let shared: SharedConditions?
     /// The engine looks at it before each round.
@@ -233,6 +234,7 @@ public final class ClusterMember: CommitPipeline {
             note(.warning, "hears no master: serves reads of what it has, up to \(next.applied)")
         }
         hasReadOnlyMode.store(next.modes.isReadOnly, ordering: .relaxed)
+        if next.modes.hasSteppedDown { stepDownWatch.withLock { $0.take() }?.tell() }
         snapshot.withLock { $0 = next }
         if let shared, next.tellsOthersMore(than: previous) { shared.noteChange() }
         roles.publish(next.role)

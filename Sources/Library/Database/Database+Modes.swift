@@ -79,7 +79,7 @@ extension ClusterMember {
         if !accepted { wait.end(Self.closed) }
     }
 
-    fileprivate func change(_ change: ClusterModes.Change) async throws(GraphError) {
+    func change(_ change: ClusterModes.Change) async throws(GraphError) {
         guard snapshot.withLock({ $0.isMaster }) else {
             throw GraphError(.noMaster, "this member is not the master: ask the master to change the cluster's mode")
         }

@@ -54,6 +54,7 @@ public final class RESTService: Sendable {
         package var relays: Relays?
         /// Knows the standbys that follow this server.
         package var standbys: StandbyService?
+        package var stepDown: StepDownHandler?
         /// What is closed to some, whatever the users may do.
         package var rules: [AccessRule] = []
         package var audit: AuditLog?
@@ -195,7 +196,7 @@ public final class RESTService: Sendable {
         beans.offerToQueries()
         CoordinatorRoutes(change: options.changeCoordinator).add(to: &table)
         ModeRoutes(database: database).add(to: &table)
-        StandbyRoutes(database: database, service: options.standbys).add(to: &table)
+        StandbyRoutes(database: database, service: options.standbys, stepDown: options.stepDown).add(to: &table)
         UserRoutes(database: database).add(to: &table)
         LoginRoutes(
             providers: options.authenticator?.providers ?? Providers(), isRequired: options.authenticator != nil

@@ -18,6 +18,8 @@ final class GroupSimulation {
         var cuts: [String: Instant] = [:]
         /// Then it takes no steps, but still answers the others.
         var hasHungDisk = false
+        /// Then it takes no steps, answers nobody, and its messages wait.
+        var isFrozen = false
         /// It has ended as a standby.
         var isPromoted = false
 
@@ -32,6 +34,7 @@ final class GroupSimulation {
     }
 
     static let databases: [DatabaseID] = [.default, .system, .firstCreated]
+    private static let others = databases.filter { $0 != .default }
     static let primary = "member:0"
     static let coordinators = "c"
     private static let tick: Milliseconds = 25
@@ -43,6 +46,9 @@ final class GroupSimulation {
     private(set) var leaderChangeCount = 0
     private(set) var now = Instant(nanoseconds: 1 << 40)
 
+    /// The members that the founding has waited for; nil before a promotion.
+    private(set) var founders: [MemberID]?
+    private var isFounded: Bool { founders != nil }
     private var random: SeededGenerator
     private var histories: [DatabaseID: History] = [:]
     private var requests: [(due: Instant, request: RegisterRequest, from: Member)] = []
@@ -58,7 +64,7 @@ final class GroupSimulation {
     }
 
     var leader: Member? { members.first { $0.id == registers[StandbyRegister.id]?.master } }
-    var running: [Member] { members.filter { now >= $0.downUntil && !$0.isPromoted } }
+    var running: [Member] { members.filter { now >= $0.downUntil && !$0.isPromoted && !$0.isFrozen } }
     var commitCount: Int { histories.values.reduce(0) { $0 + $1.commits.count } }
     var hasCaughtUp: Bool {
         running.allSatisfy { $0.hasHungDisk || $0.positions == histories.mapValues(\.store.applied) }
@@ -74,7 +80,7 @@ final class GroupSimulation {
             if commitsData { try commit() }
             if hasFaults { try injectFault() }
             for member in running where !member.hasHungDisk { try step(member) }
-            stepCoordinators()
+            try stepCoordinators()
         }
     }
 
@@ -86,6 +92,44 @@ final class GroupSimulation {
         for id in Self.databases where id != .system && happens(oneIn: 8) {
             try histories[id]?.commit(now: now, users: histories[.system]?.last ?? .zero)
         }
+    }
+
+    // MARK: As a primary
+
+    /// Gives each database a register with a master.
+    private func setMasters(_ modes: ClusterModes = ClusterModes()) {
+        for id in Self.databases {
+            var register = registers[id] ?? ClusterRegister()
+            register.revision += 1
+            register.storeID = StoreID(1)
+            for member in members { register.setMember(ClusterRegister.Member(id: member.id, address: member.address)) }
+            register.begin(Epoch(1), master: members[0].id, at: .zero)
+            register.modes = modes
+            registers[id] = register
+        }
+    }
+
+    private func found() throws {
+        if isFounded { return }
+        if let used = Self.databases.first(where: { registers[$0]?.storeID ?? .none != .none }) {
+            throw Violation(description: "the standby is promoted, and \(used) still has its old register")
+        }
+        founders = registers[.default]?.hosts ?? []
+        setMasters()
+    }
+
+    /// As if the members had been a primary until now, and started again.
+    func stepDown(for succession: Succession) throws {
+        var modes = ClusterModes()
+        for change in [.readOnly(true), .stepDown] as [ClusterModes.Change] { modes.apply(change) }
+        setMasters(modes)
+        let listed = members.map { ClusterRegister.Member(id: $0.id, address: $0.address, backupAddress: $0.address) }
+        var stored = try StandbyRegister(ClusterRegister())
+            .steppingDown(succession, as: StandbyID(1), ofCluster: "far", listed, leader: members[0].id).stored
+        stored.revision = (registers[StandbyRegister.id]?.revision ?? 0) + 1
+        registers[StandbyRegister.id] = stored
+        (requests, replies) = ([], [])
+        for member in members { try crash(member, until: later(upTo: 500)) }
     }
 
     // MARK: Faults
@@ -129,7 +173,7 @@ final class GroupSimulation {
         }
         try member.standby.step()
         let own = ClusterRegister.Member(id: member.id, address: member.address, backupAddress: member.address)
-        act(member) { $0.plan(as: own, member.standby.status, now: now, into: &$1) }
+        act(member) { $0.plan(as: own, member.standby.status, databases: Self.others, now: now, into: &$1) }
         try checkLag(of: member)
     }
 
@@ -147,22 +191,27 @@ final class GroupSimulation {
         }
     }
 
-    private func stepCoordinators() {
+    private func stepCoordinators() throws {
         let arrived = requests.filter { $0.due <= now }
         requests.removeAll { $0.due <= now }
         for (_, request, member) in arrived {
             let before = registers[request.database] ?? ClusterRegister()
             var outcome: RegisterReply.Outcome = request.operation == .read ? .value(before) : .conflict(before)
             if let after = request.change(of: before) {
+                if isFounded, request.database != StandbyRegister.id {
+                    throw Violation(
+                        description: "\(member.id) changes the register of \(request.database), which is in use")
+                }
                 registers[request.database] = after
+                if request.database == StandbyRegister.id, StandbyRegister(after).phase == .promoted { try found() }
                 if after.master != before.master { leaderChangeCount += 1 }
                 outcome = .written(after)
             }
             if hasFaults, happens(oneIn: 20) { continue }
             replies.append((later(upTo: 60), request.reply(outcome), member))
         }
-        let answered = replies.filter { $0.due <= now }
-        replies.removeAll { $0.due <= now }
+        let answered = replies.filter { $0.due <= now && !$0.to.isFrozen }
+        replies.removeAll { $0.due <= now && !$0.to.isFrozen }
         for (_, reply, member) in answered where running.contains(where: { $0 === member }) {
             act(member) { $0.receive(reply, now: now, into: &$1) }
         }

@@ -88,9 +88,10 @@ import Testing
         for member in simulation.members { member.cuts[GroupSimulation.coordinators] = Self.never }
         try simulation.run(seconds: 5)
         let member = simulation.members[0]
-        #expect(throws: GraphError.self) {
-            try member.group.request(.promote, member.standby.status, now: simulation.now)
-        }
+        try member.group.request(.side(.promote), member.standby.status)
+        try simulation.run(seconds: 5)
+        let mayTakeEffect = member.group.withdraw(.side(.promote))
+        #expect(!mayTakeEffect)
         simulation.commitsData = false
         try simulation.run(seconds: 5) { simulation.hasCaughtUp }
         #expect(simulation.hasCaughtUp)
@@ -106,14 +107,14 @@ import Testing
             let behind = others[seed / 2 % 2]
             for other in simulation.members { behind.cuts[other.address] = simulation.now + 600 }
             try simulation.run(seconds: 1) { behind.cuts.values.allSatisfy { simulation.now >= $0 } }
-            try others[0].group.request(.promote, others[0].standby.status, now: simulation.now)
-            try simulation.run(seconds: 2) { others[0].group.isDone(.promote) }
+            try others[0].group.request(.side(.promote), others[0].standby.status)
+            try simulation.run(seconds: 2) { others[0].group.outcome(of: .side(.promote)) != nil }
             if seed % 2 == 1 { try simulation.crash(leader, until: Self.never) }
             let survivors = simulation.running
             try simulation.run(seconds: 15) { survivors.allSatisfy(\.isPromoted) }
 
             #expect(survivors.allSatisfy { $0.isPromoted && $0.positions == behind.positions }, "seed \(seed)")
-            #expect(simulation.registers[.default]?.hosts == survivors.map(\.id), "seed \(seed)")
+            #expect(simulation.founders == survivors.map(\.id), "seed \(seed)")
         }
     }
 }

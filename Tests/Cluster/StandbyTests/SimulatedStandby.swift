@@ -85,7 +85,11 @@ final class SimulatedStandby {
         site.hasSimulatedClock = true
         site.profile.isStalled = status.isStalled(at: now)
         site.users = stores[.system].map { .inSystem($0.applied.transactionID, asOf: now) } ?? .unknown
-        for id in stores.keys { site.databases[id]?.age = status.age(of: id, now: now) }
+        for (id, store) in stores {
+            let applied = store.applied.transactionID
+            site.databases[id]?.age = status.age(of: id, now: now)
+            site.databases[id]?.lagTransactions = max(status.committed(of: id), applied).rawValue - applied.rawValue
+        }
         return site
     }
 

@@ -21,6 +21,9 @@ import Testing
         profile.storeID = StoreID(5)
         profile.asksForLogin = true
         profile.isStalled = true
+        profile.standbyID = StandbyID(3)
+        profile.successor = StandbyID(4)
+        profile.hasGivenWay = true
         profile.boltAddress = "near:7687"
         profile.memberBoltAddress = "far:7687"
         let offers: [DatabaseID: Offer] = [
@@ -89,7 +92,10 @@ import Testing
     }
 
     @Test func theFilesComeBackAndNoticeEveryFlippedBit() throws {
-        var record = StandbyRecord()
+        var record = StandbyRecord(id: StandbyID(3))
+        record.succession = Succession(to: StandbyID(4), at: ["a:1", "b:1"])
+        record.succession?.isGiven = true
+        record.supersededAddresses = ["c:1"]
         record.isPromoted = true
         record.isPaused = true
         record.unproven = [.default, DatabaseID(9)]

@@ -280,7 +280,7 @@ package enum ClusterTool {
     {
         let answer = try await client.request(
             "POST", master, "/db/manage/server/ha/\(action)", body: Array(body.utf8),
-            timeout: 20_000)
+            timeout: action == "promote" ? 60_000 : 20_000)
         guard answer.status < 300 else { throw refusal(answer, by: master) }
         return String(decoding: answer.body, as: UTF8.self)
     }

@@ -57,7 +57,7 @@ package enum StandbyTool {
         say("\nThe standby is a primary now. The former one is not stopped: keep clients from one of the two.")
     }
 
-    private static func untilPrimary(_ client: AdminClient) async throws(GraphError) {
+    static func untilPrimary(_ client: AdminClient) async throws(GraphError) {
         let deadline = ContinuousClock.now + promotionTime
         while ContinuousClock.now < deadline {
             // It has no port while it opens its stores again.

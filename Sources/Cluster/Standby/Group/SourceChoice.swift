@@ -11,6 +11,8 @@ package struct SourceChoice: Sendable, Equatable {
 
     package var origin: Origin
     package var dialsPrimary: Bool
+    /// False at a former primary that may still take its place back, with the stores that it has.
+    package var allowsCopies: Bool = true
     /// The backup addresses of the other members.
     package var members: [MemberID: String] = [:]
 

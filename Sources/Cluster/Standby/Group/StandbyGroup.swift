@@ -16,12 +16,12 @@ package import GraphModel
 ///
 /// 1. Any member sets the phase to levelling. The leader takes nothing more from the primary, but from the other members.
 /// 2. Once all that are heard are equally far, it names them in the register of the default database. So that is not founded
-///    before each of them has said what it holds.
+///    before each of them has said what it holds. A former primary has its old registers emptied first (``RegisterReset``).
 /// 3. It sets the phase to promoted.
 /// 4. Each member that reads this starts again, as an ordinary member with data.
 package struct StandbyGroup: Sendable {
     package enum Request: Sendable, Equatable {
-        case promote
+        case side(SideChange)
         case remove(MemberID)
     }
 
@@ -44,15 +44,15 @@ package struct StandbyGroup: Sendable {
 
     package let id: MemberID
     private let clusterName: String
-    private var clients: [DatabaseID: RegisterClient] = [:]
-    package private(set) var register: StandbyRegister?
-    private var ofDefault: ClusterRegister?
+    private let seed: UInt64
+    private var clients: RegisterClients = RegisterClients()
+    private var reset: RegisterReset?
     private var answeredAt: Instant?
     /// Whether the register has had this process's addresses.
     private var hasJoined: Bool = false
     /// Why this member takes no part.
     package private(set) var obstacle: String?
-    private var requests: [Request] = []
+    private var requests: [(request: Request, isSent: Bool)] = []
     /// Each begins anew with another leader.
     private var leaderlessSince: Instant?
     private var cutOffSince: Instant?
@@ -62,20 +62,25 @@ package struct StandbyGroup: Sendable {
     package init(_ id: MemberID, clusterName: String, coordinators: [String], seed: UInt64, now: Instant) {
         self.id = id
         self.clusterName = clusterName
+        self.seed = seed
         for database in [.default, StandbyRegister.id] {
-            clients[database] = RegisterClient(coordinators: coordinators, seed: seed, now: now)
-            clients[database]?.isUrgent = false
+            clients.add(database, coordinators: coordinators, seed: seed, now: now)
         }
     }
+
+    package var register: StandbyRegister? { clients[StandbyRegister.id].map(StandbyRegister.init) }
 
     private var isLeader: Bool { obstacle == nil && register?.leader == id }
 
     /// From whom this member takes entries.
     package var sources: SourceChoice {
-        guard let register, obstacle == nil, register.phase != .promoted else { return SourceChoice(.nobody) }
+        guard let register, obstacle == nil, register.phase == .following || register.phase == .levelling else {
+            return SourceChoice(.nobody)
+        }
         var choice = SourceChoice(.members(preferring: register.leader))
         if isLeader { choice.origin = register.phase == .following ? .primary : .members(preferring: nil) }
         choice.dialsPrimary = isLeader
+        choice.allowsCopies = register.succession?.isGiven != false
         for member in register.members where member.id != id { choice.members[member.id] = member.backupAddress }
         return choice
     }
@@ -84,111 +89,145 @@ package struct StandbyGroup: Sendable {
 
     package mutating func receive(_ reply: RegisterReply, now: Instant, into actions: inout [Action]) {
         if case .value = reply.outcome { answeredAt = now }
-        withClient(of: reply.database, &actions) { $0.received(reply, now: now, into: &$1) }
+        let before = register
+        clients.receive(reply, now: now, into: &actions)
+        reset?.receive(reply, now: now, into: &actions)
+        if let register, register != before { noteChanges(from: before, to: register, &actions) }
     }
 
-    /// Throws, and changes nothing, where it cannot be carried out now. Otherwise it holds until ``isDone(_:)``.
-    package mutating func request(_ request: Request, _ status: FollowerStatus, now: Instant) throws(GraphError) {
-        if let obstacle { throw GraphError(.invalidRequest, obstacle) }
-        guard let register, let answeredAt, now < answeredAt + Self.coordinatorSilenceMaximum else {
-            throw GraphError(
-                .unavailable, "no majority of the standby's coordinators answers: start them, and try again")
+    private mutating func noteChanges(
+        from before: StandbyRegister?, to next: StandbyRegister, _ actions: inout [Action]
+    ) {
+        if let leader = next.leader, leader != before?.leader {
+            (leaderlessSince, cutOffSince, levellingSince, reset) = (nil, nil, nil, nil)
+            actions.append(.note(.info, "member \(leader.rawValue) follows the primary for this standby"))
         }
+        if next.phase == .levelling, before?.phase != .levelling {
+            actions.append(.note(.warning, "a promotion has begun: the standby takes nothing more from its primary"))
+        }
+    }
+
+    // MARK: Requests
+
+    /// Throws, and changes nothing, where it cannot be carried out. Otherwise it holds until it is withdrawn.
+    package mutating func request(_ request: Request, _ status: FollowerStatus) throws(GraphError) {
+        if let obstacle { throw GraphError(.invalidRequest, obstacle) }
         if case .remove(let member) = request {
             let name = "member \(member.rawValue)"
-            guard register.stored.member(member) != nil else {
+            guard register?.members.contains(where: { $0.id == member }) == true else {
                 throw GraphError(.invalidRequest, "the standby has no \(name): martlet cluster status lists them")
             }
             guard member != id, status.members[member] == nil else {
                 throw GraphError(.invalidRequest, "\(name) is running: stop it first")
             }
         }
-        if request == .promote, register.phase != .following { return }
-        if !requests.contains(request) { requests.append(request) }
+        requests.append((request, isSent: false))
     }
 
-    package func isDone(_ request: Request) -> Bool { !requests.contains(request) }
-
-    private mutating func withClient(
-        of database: DatabaseID, _ actions: inout [Action],
-        _ body: (inout RegisterClient, inout [RegisterClient.Action]) -> Void
-    ) {
-        guard var client = clients[database] else { return }
-        var ofClient: [RegisterClient.Action] = []
-        body(&client, &ofClient)
-        clients[database] = client
-        for action in ofClient {
-            switch action {
-            case .send(let request, let address): actions.append(.send(request, about: database, to: address))
-            case .observed(let value) where database == .default: ofDefault = value
-            case .observed(let value): observe(StandbyRegister(value), &actions)
-            }
+    /// nil until the register has it, or rules it out.
+    package func outcome(of request: Request) -> Result<Void, GraphError>? {
+        guard let register, register.phase != .steppingDown else { return nil }
+        do throws(GraphError) { return try Self.changed(register, by: request) == register ? .success(()) : nil } catch
+        {
+            return .failure(error)
         }
     }
 
-    private mutating func observe(_ next: StandbyRegister, _ actions: inout [Action]) {
-        if let leader = next.leader, leader != register?.leader {
-            (leaderlessSince, cutOffSince, levellingSince) = (nil, nil, nil)
-            actions.append(.note(.info, "member \(leader.rawValue) follows the primary for this standby"))
+    /// Returns whether it may have reached a coordinator.
+    @discardableResult
+    package mutating func withdraw(_ request: Request) -> Bool {
+        guard let index = requests.firstIndex(where: { $0.request == request }) else { return false }
+        return requests.remove(at: index).isSent
+    }
+
+    private static func changed(_ register: StandbyRegister, by request: Request) throws(GraphError) -> StandbyRegister
+    {
+        var next = register
+        switch request {
+        case .side(let change): try next.apply(change)
+        case .remove(let member): next.remove(member)
         }
-        if next.phase == .levelling, register?.phase != .levelling {
-            actions.append(.note(.warning, "a promotion has begun: the standby takes nothing more from its primary"))
-        }
-        register = next
-        requests.removeAll { request in
-            guard case .remove(let member) = request else { return next.phase != .following }
-            return next.stored.member(member) == nil
-        }
+        return next
+    }
+
+    /// Only while the coordinators answer. Otherwise a request would take effect long after its sender has given up.
+    private mutating func nextRequested(_ register: StandbyRegister, now: Instant) -> StandbyRegister? {
+        guard let answeredAt, now < answeredAt + Self.coordinatorSilenceMaximum,
+            let index = requests.firstIndex(where: { outcome(of: $0.request) == nil })
+        else { return nil }
+        requests[index].isSent = true
+        return try? Self.changed(register, by: requests[index].request)
     }
 
     // MARK: Planning
 
-    /// - Parameter own: this member with its addresses; nil until they are known.
+    /// - Parameters:
+    ///   - own: this member with its addresses; nil until they are known.
+    ///   - databases: `system` and all of the catalog, also those that are not open.
     package mutating func plan(
-        as own: ClusterRegister.Member?, _ status: FollowerStatus, now: Instant, into actions: inout [Action]
+        as own: ClusterRegister.Member?, _ status: FollowerStatus, databases: @autoclosure () -> [DatabaseID],
+        now: Instant, into actions: inout [Action]
     ) {
-        for database in clients.keys.sorted() { withClient(of: database, &actions) { $0.tick(now: now, into: &$1) } }
-        guard let register, let ofDefault, let own else { return }
-        if register.phase == .promoted, register.stored.clusterName == clusterName { return actions.append(.promote) }
+        clients.tick(now: now, into: &actions)
+        guard let register, let ofDefault = clients[.default], let own else { return }
+        if takesWrites(register, ofDefault) { return actions.append(.promote) }
         if register.stored.member(id) == own { hasJoined = true }
         let found = obstacle(to: own, register, ofDefault)
         if let found, found != obstacle { actions.append(.note(.error, found)) }
         obstacle = found
-        guard obstacle == nil, !clients.values.contains(where: \.isWriting) else { return }
+        guard obstacle == nil, !clients.isWriting else { return }
 
         var next = register
-        if !hasJoined {
-            next.set(own, ofCluster: clusterName)
-        } else if let request = requests.first {
-            switch request {
-            case .promote: next.advance(to: .levelling)
-            case .remove(let member): next.remove(member)
-            }
+        if register.phase == .steppingDown {
+            next.advance(to: .following)
+        } else if !hasJoined {
+            next.set(own, ofCluster: clusterName, drawn: StandbyID(max(1, seed)))
+        } else if let requested = nextRequested(register, now: now) {
+            next = requested
         } else if !isLeader {
             if isTimeToLead(register, ofDefault, status, now: now) { next.leader = id }
         } else if register.phase == .following {
-            next.leader = successor(status, now: now) ?? id
+            next.leader = nextLeader(status, now: now) ?? id
         } else if isLevellingOver(status, now: now) {
-            var awaiting = ofDefault
-            awaiting.hosts = (status.members.keys + [id]).sorted()
-            awaiting.clusterName = clusterName
-            guard awaiting == ofDefault else { return write(awaiting, of: .default, now: now, &actions) }
+            let hosts = (status.members.keys + [id]).sorted()
+            guard prepareFounding(ofDefault, by: hosts, databases(), now: now, &actions) else { return }
             next.advance(to: .promoted)
         }
-        if next != register { write(next.stored, of: StandbyRegister.id, now: now, &actions) }
+        if next != register { clients.write(next.stored, of: StandbyRegister.id, now: now, into: &actions) }
     }
 
-    private mutating func write(
-        _ value: ClusterRegister, of database: DatabaseID, now: Instant, _ actions: inout [Action]
-    ) {
-        withClient(of: database, &actions) { $0.compareAndSet(expected: value.revision, value, now: now, into: &$1) }
+    /// Whether the cluster has been promoted since this member last ran, and has not stepped down again.
+    private func takesWrites(_ register: StandbyRegister, _ ofDefault: ClusterRegister) -> Bool {
+        guard register.stored.clusterName == clusterName else { return false }
+        return register.phase == .promoted || register.phase == .steppingDown && !ofDefault.modes.hasSteppedDown
+    }
+
+    /// Step 2. Returns whether it is complete.
+    private mutating func prepareFounding(
+        _ ofDefault: ClusterRegister, by hosts: [MemberID], _ databases: [DatabaseID], now: Instant,
+        _ actions: inout [Action]
+    ) -> Bool {
+        if ofDefault.modes.hasSteppedDown {
+            reset =
+                reset
+                ?? RegisterReset(
+                    of: databases, clusterName: clusterName, coordinators: clients.coordinators,
+                    seed: seed &+ now.nanoseconds, now: now)
+            reset?.plan(now: now, into: &actions)
+            guard reset?.isDone == true else { return false }
+        }
+        var awaiting = ofDefault.emptied(forCluster: clusterName)
+        awaiting.hosts = hosts
+        if awaiting == ofDefault { return true }
+        clients.write(awaiting, of: .default, now: now, into: &actions)
+        return false
     }
 
     private func obstacle(to own: ClusterRegister.Member, _ register: StandbyRegister, _ ofDefault: ClusterRegister)
         -> String?
     {
         let name = "member \(id.rawValue)"
-        if ofDefault.storeID != .none {
+        if ofDefault.storeID != .none, !ofDefault.modes.hasSteppedDown {
             return
                 "the coordinators are those of a cluster that takes writes: give the standby its own, with empty files"
         }
@@ -223,7 +262,7 @@ package struct StandbyGroup: Sendable {
     }
 
     /// Another member may have a way to the primary, or room on its disk. They try in turn.
-    private mutating func successor(_ status: FollowerStatus, now: Instant) -> MemberID? {
+    private mutating func nextLeader(_ status: FollowerStatus, now: Instant) -> MemberID? {
         let isFit = status.sources.contains { $0.problem == nil } && !status.hasObstacle
         cutOffSince = isFit ? nil : cutOffSince ?? now
         guard let cutOffSince, now >= cutOffSince + Self.primaryPatience else { return nil }
@@ -235,7 +274,10 @@ package struct StandbyGroup: Sendable {
         let since = levellingSince ?? now
         levellingSince = since
         let own = status.positions
-        let isLevel = status.members.values.allSatisfy { $0.positions == own }
+        // A store that a member lacks can come after the promotion.
+        let isLevel = status.members.values.allSatisfy { member in
+            member.positions.allSatisfy { database, last in own[database].map { $0 == last } ?? true }
+        }
         // A leader that has just started has not met the others yet.
         let hearsAll = register?.members.count == status.members.count + 1
         let patience = isLevel ? (hearsAll ? 0 : Self.leaderPatience) : Self.levellingTimeMaximum

@@ -123,18 +123,26 @@ final class FollowerLoop: @unchecked Sendable {
         noteNewest()
         let followed = site.followed
         let held = held()
-        if let group { follower.choose(group.sources) }
+        follower.choose(group?.sources ?? sourcesOfSingleServer)
         withActions { status = follower.plan(held, now: now, wallClock: hosting.clock(), into: &$0) }
         connections.keep(follower.links)
         status.delay = delay.entries.delay
-        let members = group?.plan(status, now: now)
-        status.leader = members?.leader
+        let members = group?.plan(status, site.catalog, now: now)
+        status.leader = group?.register?.leader
+        status.id = group == nil ? record.current.id : group?.register?.standbyID ?? .none
+        status.succession = group == nil ? record.current.succession : group?.register?.succession
         for (id, _, pipeline) in followed {
             pipeline.publish(status.databases[id]) { members?.complete(&$0, of: id) }
         }
         publish(status, report, site.openIDs)
         noteAllowance()
         if group?.isPromoted == true { promote() }
+    }
+
+    private var sourcesOfSingleServer: SourceChoice {
+        var sources = SourceChoice(.primary)
+        sources.allowsCopies = record.current.succession?.isGiven != false
+        return sources
     }
 
     private func noteAllowance() {

@@ -3,6 +3,7 @@ internal import FileSystem
 internal import GraphModel
 internal import Replication
 internal import Standby
+internal import Storage
 
 /// Drives the ``StandbyGroup`` of a member, and carries out what it says. Only the thread that follows uses it.
 struct GroupDriver {
@@ -12,7 +13,12 @@ struct GroupDriver {
         let done: @Sendable (GraphError?) -> Void
     }
 
-    private static let requestTime: Milliseconds = 5000
+    private static let requestTime: Milliseconds = 8000
+
+    private static let noCoordinators: GraphError = GraphError(
+        .unavailable, "no majority of the standby's coordinators answers: start them, and try again")
+    private static let unknownOutcome: GraphError = GraphError(
+        .outcomeUnknown, "the coordinators have stopped answering: it may take effect once they do")
 
     private let membership: StandbyMembership
     private let note: @Sendable (NoteLevel, String) -> Void
@@ -33,39 +39,48 @@ struct GroupDriver {
 
     var sources: SourceChoice { group.sources }
 
+    /// nil until it is read, and where it is not this standby's.
+    var register: StandbyRegister? { group.obstacle == nil ? group.register : nil }
+
     mutating func receive(_ reply: RegisterReply) { act { $0.receive(reply, now: .now, into: &$1) } }
 
     /// - Parameter done: is called once the register shows it.
     mutating func request(
         _ request: StandbyGroup.Request, _ status: FollowerStatus, done: @escaping @Sendable (GraphError?) -> Void
     ) {
-        do throws(GraphError) { try group.request(request, status, now: .now) } catch { return done(error) }
+        do throws(GraphError) { try group.request(request, status) } catch { return done(error) }
         waiting.append(Waiting(request: request, deadline: .now + Self.requestTime, done: done))
     }
 
     /// Returns the group as it is now.
-    mutating func plan(_ status: FollowerStatus, now: Instant) -> GroupStatus {
+    ///
+    /// - Parameter catalog: as this member has applied it.
+    mutating func plan(_ status: FollowerStatus, _ catalog: Catalog, now: Instant) -> GroupStatus {
         let own = membership.own
-        act { $0.plan(as: own, status, now: now, into: &$1) }
+        var databases: [DatabaseID] { [.system] + catalog.entries.map(\.id).filter { $0 != .default } }
+        act { $0.plan(as: own, status, databases: databases, now: now, into: &$1) }
         endWaits(now: now)
         let members = group.register?.members ?? []
         let unheard = members.map(\.id).filter { $0 != group.id && status.members[$0] == nil }
         let wallClock = wallClockMilliseconds()
         unheardSince = Dictionary(unheard.map { ($0, unheardSince[$0] ?? wallClock) }) { first, _ in first }
         return GroupStatus(
-            membership: membership, leader: group.register?.leader, obstacle: group.obstacle, members: members,
+            membership: membership, obstacle: group.obstacle, members: members,
             heard: status.members, unheardSince: unheardSince)
     }
 
     private mutating func endWaits(now: Instant) {
-        let late = GraphError(.outcomeUnknown, "the coordinators have stopped answering: it takes effect once they do")
         for wait in exchange(&waiting, with: []) {
-            if group.isDone(wait.request) {
-                wait.done(nil)
-            } else if now >= wait.deadline {
-                wait.done(late)
-            } else {
+            let outcome = group.outcome(of: wait.request)
+            guard outcome != nil || now >= wait.deadline else {
                 waiting.append(wait)
+                continue
+            }
+            let maySucceedLater = group.withdraw(wait.request)
+            switch outcome {
+            case .success: wait.done(nil)
+            case .failure(let refusal): wait.done(refusal)
+            case nil: wait.done(maySucceedLater ? Self.unknownOutcome : Self.noCoordinators)
             }
         }
     }
@@ -88,7 +103,6 @@ struct GroupDriver {
 /// The members of a standby, as one of them sees them.
 struct GroupStatus: Sendable {
     let membership: StandbyMembership
-    let leader: MemberID?
     /// Why this member takes no part.
     let obstacle: String?
     let members: [ClusterRegister.Member]

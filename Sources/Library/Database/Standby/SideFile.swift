@@ -38,11 +38,17 @@ package final class SideFile: Sendable {
 
     var current: StandbyRecord { record.withLock { $0 } }
 
+    /// For a single server. Throws as ``SideChange/apply(to:isPromoted:)`` does, too.
+    func apply(_ side: SideChange) throws(GraphError) {
+        try change { record throws(GraphError) in try side.apply(to: &record.succession, isPromoted: &record.isPromoted)
+        }
+    }
+
     /// Returns once the change is on the disk. After a throw it may be there or not.
-    func change(_ body: (inout StandbyRecord) -> Void) throws(GraphError) {
+    func change(_ body: (inout StandbyRecord) throws(GraphError) -> Void) throws(GraphError) {
         try record.withLock { record throws(GraphError) in
             var changed = record
-            body(&changed)
+            try body(&changed)
             try translatingErrors(of: POSIXFileSystem().replace(path, with: changed.encode()))
             record = changed
         }

@@ -100,7 +100,8 @@ final class SourceLoop: Sendable {
 struct MemberSource: SourceSite, Sendable {
     private struct Held {
         let database: Database
-        let lagTransactions: UInt64
+        /// The last transaction that its master is known to have committed.
+        let committed: UInt64
         let age: Milliseconds?
     }
 
@@ -127,12 +128,15 @@ struct MemberSource: SourceSite, Sendable {
     var hasDelay: Bool { registry.ofStandby.map { $0.status.delay.length > 0 || $0.status.waitingCount > 0 } ?? false }
 
     mutating func refresh() {
-        guard refreshedAt.map({ now >= $0 + Self.refreshInterval }) ?? true else { return }
+        // Writes are stopped until the successor hears it.
+        let hasGivenWayNow = !profile.hasGivenWay && registry.ofStandby?.status.succession?.isGiven == true
+        guard hasGivenWayNow || refreshedAt.map({ now >= $0 + Self.refreshInterval }) ?? true else { return }
         refreshedAt = now
         held = registry.all.map { database in
             let status = database.pipeline.status
             let isInTouch = status.servingRole != .pending && !status.isCutOff && !status.isStalled
-            return Held(database: database, lagTransactions: status.lagTransactions, age: isInTouch ? status.lag : nil)
+            let committed = status.applied.transactionID.rawValue &+ status.lagTransactions
+            return Held(database: database, committed: committed, age: isInTouch ? status.lag : nil)
         }
         let status = defaultDatabase.pipeline.status
         // It stays while a copy replaces the store.
@@ -144,6 +148,10 @@ struct MemberSource: SourceSite, Sendable {
         profile.allowsDatabases = allowsDatabases()
         profile.boltAddress = registry.isStandby ? primary?.boltAddress ?? "" : defaultDatabase.boltAddress
         profile.isStalled = registry.ofStandby?.status.isStalled(at: now) ?? false
+        let own = registry.ofStandby?.status
+        profile.standbyID = own?.id ?? .none
+        profile.successor = own?.succession?.successor ?? .none
+        profile.hasGivenWay = own?.succession?.isGiven ?? false
         profile.memberBoltAddress = registry.ofStandby?.membership?.boltAddress ?? ""
     }
 
@@ -153,7 +161,8 @@ struct MemberSource: SourceSite, Sendable {
         for one in held {
             guard let store = try? one.database.pipeline.readableStore(), store.foundDamage == nil else { continue }
             var database = SourceDatabase(store)
-            database.lagTransactions = one.lagTransactions
+            let committed = ofStandby.map { $0.committed(of: one.database.id).rawValue } ?? one.committed
+            database.lagTransactions = committed - min(committed, store.applied.transactionID.rawValue)
             database.age = ofStandby.map { $0.age(of: one.database.id, now: now) } ?? one.age
             databases[one.database.id] = database
         }

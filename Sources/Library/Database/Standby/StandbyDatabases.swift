@@ -20,6 +20,8 @@ package final class StandbyDatabases: ServerDatabases {
         package var delay: Milliseconds = 0
         /// nil for a standby that is a single server.
         package var membership: StandbyMembership?
+        /// Where others reach its backup service; nil without one.
+        package var backupAddress: String?
         /// Is called when the server is to open its stores again, as a primary.
         package var onPromotion: @Sendable () -> Void = {}
 
@@ -116,6 +118,8 @@ package final class StandbyDatabases: ServerDatabases {
 
     package var name: String { setup.name }
 
+    package var backupAddress: String? { setup.backupAddress }
+
     package var status: FollowerStatus { findings.withLock { $0.status } }
 
     package var report: DatabaseReport { findings.withLock { $0.report } }
@@ -130,6 +134,10 @@ package final class StandbyDatabases: ServerDatabases {
         if findings.status.isStalled(at: .now) {
             status.isCutOff = true
             status.problem = "this standby stands still: its disk hangs, or it applies a very large transaction"
+        }
+        if findings.status.isInSwitch {
+            status.problem =
+                "a switch is under way, and neither side takes writes. If `martlet cluster promote --switch` has ended, repeat it, or add --undo"
         }
         guard id == .default else { return }
         var report = findings.report
@@ -207,19 +215,53 @@ package final class StandbyDatabases: ServerDatabases {
 
     // MARK: Promotion
 
-    /// Makes this standby a primary of its own, which leaves the former one as it is.
-    package func detach() async throws(GraphError) -> [StandbyPromotion.Reached] {
+    /// Why a standby is promoted.
+    package enum Occasion: Sendable {
+        /// It leaves its primary as it is.
+        case detaching
+        /// See ``Succession``.
+        case succeeding
+        case undoing
+    }
+
+    /// Makes this standby a primary.
+    package func promote(_ occasion: Occasion) async throws(GraphError) -> [StandbyPromotion.Reached] {
         try StandbyPromotion.requirePossible(beside: defaultDatabase, status)
-        if setup.membership == nil { beginPromotion() } else { try await send(.group(.promote)) }
+        if occasion == .succeeding { try status.requireLeaveToSucceed() }
+        try await change(occasion == .undoing ? .undo : .promote)
+        if setup.membership == nil { beginPromotion() }
         return try await promotion.outcome()
+    }
+
+    /// Step 3 of a ``Succession``.
+    package func giveWay(to successor: StandbyID) async throws(GraphError) {
+        try registry.requireAllOnline()
+        try await change(.give(to: successor))
+        hosting.note(.warning, "this standby has given way to its successor, which may take writes from now on")
+    }
+
+    private func change(_ side: SideChange) async throws(GraphError) {
+        guard setup.membership == nil else { return try await send(.group(.side(side))) }
+        try await onOwnThread { [record = setup.record] in Result { () throws(GraphError) in try record.apply(side) } }
+            .get()
     }
 
     /// The record on the disk decides: after a crash before it the server starts as a standby, and after it as a primary.
     private func beginPromotion() {
         promotion.begin(note: hosting.note, then: setup.onPromotion) { [self] () throws(GraphError) in
-            try setup.record.change { $0.isPromoted = true }
+            if !setup.record.current.isPromoted { try setup.record.apply(.promote) }
             stopFollowing(forGood: true)
             return registry.all.map { StandbyPromotion.Reached($0, status.databases[$0.id]) }
         }
+    }
+}
+
+extension DatabaseRegistry {
+    /// Throws `.invalidRequest` for a database of which a standby may lack transactions, however long it waits.
+    package func requireAllOnline() throws(GraphError) {
+        guard let closed = catalog.entries.first(where: { $0.holdsName && $0.state != .online }) else { return }
+        throw GraphError(
+            .invalidRequest,
+            "the database \"\(closed.name)\" is not online, so the standby cannot get all of it: start it first")
     }
 }

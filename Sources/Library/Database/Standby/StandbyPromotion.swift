@@ -32,7 +32,7 @@ package final class StandbyPromotion: Sendable {
     }
 
     /// For a new leader, and for the members to become level. The command waits a little longer.
-    private static let patience: Milliseconds = 17_000
+    private static let patience: Milliseconds = 40_000
     private static let retryInterval: Milliseconds = 1000
 
     private let state: Monitor<State> = Monitor(.notBegun)

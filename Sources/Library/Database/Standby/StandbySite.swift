@@ -64,6 +64,8 @@ final class StandbySite: DatabaseSite {
 
     var now: Instant { .now }
 
+    var catalog: Catalog { registry.catalog }
+
     var openIDs: Set<DatabaseID> { Set(open.keys) }
 
     subscript(id: DatabaseID) -> StandbyDatabase? {

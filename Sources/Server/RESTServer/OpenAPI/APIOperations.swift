@@ -309,8 +309,15 @@ enum APIOperations {
         "POST /db/manage/server/ha/hold-drain": APIOperation(
             "Keeps a member drained through its restarts, or no longer", body: "HeldDrain", .empty()),
         "POST /db/manage/server/ha/promote": APIOperation(
-            "Makes a standby a primary of its own, and says how far its databases had come", body: "Promotion",
+            "Makes a standby a primary, and says how far its databases had come", body: "Promotion",
             .json("Object")),
+        "POST /db/manage/server/ha/check-step-down": APIOperation(
+            "Says whether this server of a primary could follow its standby", body: "StepDown", .empty()),
+        "POST /db/manage/server/ha/step-down": APIOperation(
+            "Makes a primary a standby of its standby. A step of `martlet cluster promote --switch`", body: "StepDown",
+            .empty()),
+        "POST /db/manage/server/ha/give-way": APIOperation(
+            "Lets that standby take writes. A step of `martlet cluster promote --switch`", body: "Successor", .empty()),
         "POST /db/manage/server/ha/pause": APIOperation(
             "Has a standby with a delay apply nothing more, and returns its status", .json("Object")),
         "POST /db/manage/server/ha/resume": APIOperation(

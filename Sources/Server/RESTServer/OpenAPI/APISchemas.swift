@@ -230,7 +230,18 @@ enum APISchemas {
             "HeldDrain",
             #"{"type": "object", "required": ["id", "held"], "properties": {"id": {"type": "integer", "minimum": 0}, "held": {"type": "boolean"}}}"#
         ),
-        ("Promotion", #"{"type": "object", "required": ["detach"], "properties": {"detach": {"const": true}}}"#),
+        (
+            "Promotion",
+            #"{"type": "object", "minProperties": 1, "maxProperties": 1, "additionalProperties": false, "properties": {"detach": {"const": true}, "switch": {"const": true}, "undo": {"const": true}}}"#
+        ),
+        (
+            "StepDown",
+            #"{"type": "object", "required": ["successor", "addresses"], "properties": {"successor": {"type": "string"}, "addresses": {"type": "string"}}}"#
+        ),
+        (
+            "Successor",
+            #"{"type": "object", "required": ["successor"], "properties": {"successor": {"type": "string"}}}"#
+        ),
         (
             "StandbyTarget",
             #"{"type": "object", "additionalProperties": false, "properties": {"to_end": {"const": true}, "to_time_ms": {"type": "integer", "minimum": 0}, "to_tx": {"type": "integer", "minimum": 0}, "database": {"type": "string"}}}"#

@@ -4,11 +4,15 @@ internal import GraphModel
 internal import HTTPServer
 internal import JSON
 internal import Standby
+internal import Transport
 
 /// What operators ask of a standby, and of its primary.
 struct StandbyRoutes: Sendable {
     let database: Database
     let service: StandbyService?
+    let stepDown: StepDownHandler?
+
+    private static let addressCountMaximum: Int = 32
 
     private static let reached: [JSONField<StandbyPromotion.Reached>] = [
         .text("name", "The name of the database") { $0.name },
@@ -19,6 +23,9 @@ struct StandbyRoutes: Sendable {
 
     func add(to table: inout RouteTable) {
         table.add("/db/manage/server/ha/promote", [(.post, .operate, .own(promote))])
+        table.add("/db/manage/server/ha/check-step-down", [(.post, .operate, .own(checkStepDown))])
+        table.add("/db/manage/server/ha/step-down", [(.post, .operate, .own(carryOutStepDown))])
+        table.add("/db/manage/server/ha/give-way", [(.post, .operate, .own(giveWay))])
         table.add("/db/manage/server/ha/pause", [(.post, .operate, .own(pause))])
         table.add("/db/manage/server/ha/resume", [(.post, .operate, .own(resume))])
         table.add("/db/manage/server/ha/forget-standby", [(.post, .operate, .own(forget))])
@@ -63,14 +70,61 @@ struct StandbyRoutes: Sendable {
         }
     }
 
-    /// `{"detach": true}`
-    private func promote(_ call: Call) async throws(GraphError) -> Answer {
-        guard case .boolean(true)? = try await call.parsedMap()["detach"] else {
+    // MARK: Changing sides
+
+    private func checkStepDown(_ call: Call) async throws(GraphError) -> Answer {
+        try await stepDown(call, onlyChecks: true)
+    }
+
+    private func carryOutStepDown(_ call: Call) async throws(GraphError) -> Answer {
+        try await stepDown(call, onlyChecks: false)
+    }
+
+    /// `{"successor": "…", "addresses": "host:port,…"}`
+    private func stepDown(_ call: Call, onlyChecks: Bool) async throws(GraphError) -> Answer {
+        let body = try await call.parsedMap()
+        let addresses = try body.text("addresses")?.split(separator: ",").compactMap { HostPort(String($0)) } ?? []
+        guard (1...Self.addressCountMaximum).contains(addresses.count) else {
             throw GraphError(
                 .invalidRequest,
-                "the former primary goes on taking writes, beside this server: say so with {\"detach\": true}")
+                "\"addresses\" must be host:port of 1 to \(Self.addressCountMaximum) backup services of the standby, with commas"
+            )
         }
-        let databases = try await standby().detach()
+        let succession = Succession(to: try Self.successor(in: body), at: addresses.map(\.description))
+        guard let stepDown else { throw GraphError(.notImplemented, "this server cannot become a standby") }
+        try await stepDown(StepDownRequest(succession: succession, onlyChecks: onlyChecks))
+        return .noContent()
+    }
+
+    /// `{"successor": "…"}`
+    private func giveWay(_ call: Call) async throws(GraphError) -> Answer {
+        let successor = try Self.successor(in: try await call.parsedMap())
+        try await standby().giveWay(to: successor)
+        return .noContent()
+    }
+
+    private static func successor(in body: MapValue) throws(GraphError) -> StandbyID {
+        guard let id = try body.text("successor").flatMap(StandbyID.init(text:)) else {
+            throw GraphError(
+                .invalidRequest, "\"successor\" must be the \"id\" in \"standby\" of the standby's /hastatus")
+        }
+        return id
+    }
+
+    /// One of `detach`, `switch` and `undo`, as true.
+    private func promote(_ call: Call) async throws(GraphError) -> Answer {
+        let occasions: [String: StandbyDatabases.Occasion] = [
+            "detach": .detaching, "switch": .succeeding, "undo": .undoing,
+        ]
+        let entries = try await call.parsedMap().entries
+        guard entries.count == 1, case .boolean(true) = entries[0].value, let occasion = occasions[entries[0].key]
+        else {
+            throw GraphError(
+                .invalidRequest,
+                #"send {"detach": true} to leave the primary as it is, also taking writes. "switch" and "undo" are steps of a planned switch"#
+            )
+        }
+        let databases = try await standby().promote(occasion)
         return call.json(.ok) { json in
             json.beginObject()
             json.key("databases")

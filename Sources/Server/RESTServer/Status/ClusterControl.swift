@@ -1,5 +1,6 @@
 public import Database
 public import GraphModel
+package import Standby
 
 /// What an operator can ask of a cluster through this server. A server that stands alone has none.
 public protocol ClusterControl: Sendable {
@@ -26,3 +27,12 @@ extension ClusterMember: ClusterControl {}
 /// Adds or removes the coordinator at an address, and returns all that there are then.
 package typealias CoordinatorChange =
     @Sendable (_ address: String, _ isAdded: Bool) async throws(GraphError) -> [String]
+
+/// Asks a primary for step 1 of a ``Succession``.
+package struct StepDownRequest: Sendable {
+    package let succession: Succession
+    /// Whether the server is only to say if it could.
+    package let onlyChecks: Bool
+}
+
+package typealias StepDownHandler = @Sendable (StepDownRequest) async throws(GraphError) -> Void

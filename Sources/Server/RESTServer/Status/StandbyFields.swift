@@ -8,12 +8,14 @@ enum StandbyFields {
     /// A standby at one moment.
     struct Own: Sendable {
         let name: String
+        let backupAddress: String?
         let status: FollowerStatus
         let now: Instant = Instant(nanoseconds: monotonicNanoseconds())
 
         init?(_ databases: DatabaseRegistry) {
             guard let standby = databases.ofStandby else { return nil }
             name = standby.name
+            backupAddress = standby.backupAddress
             status = standby.status
         }
 
@@ -26,12 +28,22 @@ enum StandbyFields {
         }
     }
 
-    private typealias Followed = (database: FollowerStatus.Database, now: Instant)
+    private typealias Followed = (id: DatabaseID, database: FollowerStatus.Database, now: Instant)
 
     private static let meaningOfLag: String = "How old a commit of the primary may be that it lacks"
 
     static let own: [JSONField<Own>] = [
         .text("name", "What its primary calls it") { $0.name },
+        .text("id", "What a planned switch calls it. It gets a new one whenever it becomes a standby") {
+            $0.status.id == .none ? nil : $0.status.id.description
+        },
+        .text("backup_address", "Where a former primary follows this server") { $0.backupAddress },
+        .text("successor", "At a former primary: the `id` of the standby for which it has stepped down") {
+            $0.status.succession?.successor.description
+        },
+        .flag("has_given_way", "Whether that one may take writes, so that the switch cannot be undone") {
+            $0.status.succession?.isGiven == true
+        },
         .number("lag_tx", "Transactions of all databases that it knows of and lacks") { $0.status.lagTransactions },
         .number("lag_ms", meaningOfLag + ", in any database") { $0.lag.rawValue },
         .number("delay_ms", "Its `ha.standby_delay`") { $0.status.delay.length.rawValue },
@@ -45,7 +57,7 @@ enum StandbyFields {
             $0.status.sources
         },
         .list("databases", "Those that are online at the primary, or as of the delay", followed) { own in
-            own.status.databases.sorted { $0.key < $1.key }.map { ($0.value, own.now) }
+            own.status.databases.sorted { $0.key < $1.key }.map { ($0.key, $0.value, own.now) }
         },
     ]
 
@@ -65,6 +77,7 @@ enum StandbyFields {
 
     private static let followed: [JSONField<Followed>] = [
         .text("name", "The name of the database") { $0.database.name },
+        .number("id", "Its id, which is the same on both sides") { $0.id.rawValue },
         .text("state", "`following`, `copying`, `waiting`, or `closed` at the primary") { $0.database.state.rawValue },
         .text("source", "The member from which it comes") { $0.database.source },
         .number("applied_tx", "The last transaction that clients see; null while it has no store") {

@@ -25,6 +25,8 @@ public struct DatabaseAssembly: Sendable {
     /// Whether the coordinator in this process takes part in its group; true without one.
     var coordinatorCounts: @Sendable () -> Bool = { true }
     var watchdog: Watchdog?
+    /// Where others reach the backup service of a server that is no ordinary member.
+    var backupAddress: String?
     /// Lets the backup service serve all databases.
     var offerForBackups: @Sendable (BackupService.Databases) -> Void = { _ in }
     /// The HTTP server listens at this host and port: a cluster tells its members. It answers already, with what the
@@ -93,6 +95,7 @@ public enum DatabaseFactories {
             configuration, clusterName: nil, security: try PeerSecurity.ofSingleServer(configuration, logger),
             pipeline: pipeline, logger)
         guard let backup else { return assembly }
+        assembly.backupAddress = backup.address
         assembly.offerForBackups = { backup.offer($0) }
         // Whoever is in the middle of a backup holds the store: it ends before the store closes.
         assembly.beforeListenerCloses = { await backup.close() }

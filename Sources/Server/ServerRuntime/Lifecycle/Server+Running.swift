@@ -8,7 +8,7 @@ extension Server {
     private enum Event: Sendable {
         case stopRequested
         case serving
-        case promoted
+        case sideChanged
         case failed(GraphError)
     }
 
@@ -41,11 +41,11 @@ extension Server {
         let manager = ServiceManager(processEnvironment())
         logger.info("Martlet \(martletBuild)")
         var embedding = Embedding()
-        embedding.restart = { sender.yield(.promoted) }
+        embedding.restart = { sender.yield(.sideChanged) }
         var isFirst = true
         while try await run(embedding, events, sender, manager, openFileLimit: openFileLimit, isFirst: isFirst) {
             isFirst = false
-            logger.info("starts again, as a primary")
+            logger.info("starts again, on the other side")
         }
     }
 
@@ -88,9 +88,7 @@ extension Server {
                 StandardStream.output.writeLine(readyLine)
                 manager.tell("STATUS=\(readyLine)")
             case .stopRequested: break loop
-            case .promoted:
-                // A request that was repeated may have left a second such event.
-                guard database?.context.databases.ofStandby != nil else { continue }
+            case .sideChanged:
                 startsAgain = true
                 break loop
             case .failed(let error):
@@ -103,7 +101,7 @@ extension Server {
         if !startsAgain { manager.tellStopping(limit: configuration.stopTimeMaximum) }
         // It holds the listeners, too: they could not close.
         descriptors.close()
-        await stop()
+        await stop(waitsForLoadBalancers: !startsAgain)
         if let failure { throw failure }
         return startsAgain
     }

@@ -8,8 +8,8 @@ public import GraphModel
 internal import Synchronization
 internal import Transport
 
-/// One server process: a database, and the front ends over it. Started once and stopped once, but a standby starts
-/// again when it is promoted.
+/// One server process: a database, and the front ends over it. Started once and stopped once, but it starts again
+/// when it changes between primary and standby.
 public final class Server: Sendable {
     /// As it was at the start.
     let configuration: Configuration
@@ -28,6 +28,7 @@ public final class Server: Sendable {
         /// Has the other databases.
         let others: (any ServerDatabases)?
         let standbys: StandbyService
+        let stepDown: StepDown
         let authenticator: Authenticator?
         let http: RESTService
         let resources: ResourceWatch
@@ -140,6 +141,9 @@ public final class Server: Sendable {
         options.isStarting = security.isStarting(database)
         options.routes = embedding.routes
         options.standbys = standbys
+        let stepDown = StepDown(
+            database, in: assembly.cluster?.group, restart: embedding.restart, configuration, logger)
+        options.stepDown = { request throws(GraphError) in try await stepDown.carryOut(request) }
         let http = RESTService(
             database, options: options,
             control: assembly.control, logger: logger)
@@ -147,6 +151,7 @@ public final class Server: Sendable {
             $0 = Parts(
                 assembly: assembly, security: security, database: database,
                 isDatabaseBorrowed: embedding.isDatabaseBorrowed, others: others, standbys: standbys,
+                stepDown: stepDown,
                 authenticator: authenticator, http: http,
                 resources: resources,
                 changes: ChangeLogKeeper(assembly.pipeline, logger), requestLog: requestLog)
@@ -347,17 +352,21 @@ public final class Server: Sendable {
 
     /// Drains, finishes what is under way, closes. Status says that this server is not available from the first moment
     /// on. Safe to call more than once.
-    public func stop() async {
+    public func stop() async { await stop(waitsForLoadBalancers: true) }
+
+    /// - Parameter waitsForLoadBalancers: false where all servers of a side start again at once, so that there is no other.
+    func stop(waitsForLoadBalancers: Bool) async {
         let taken = parts.withLock { parts in
             defer { parts = nil }
             return parts
         }
         guard let taken else { return }
+        taken.stepDown.close()
         taken.http.drain()
         taken.assembly.boltIsListening("")
         taken.bolt?.drain()
         let delay = configuration.value(Settings.drainDelay)
-        if delay.rawValue > 0, taken.http.port != 0 {
+        if waitsForLoadBalancers, delay.rawValue > 0, taken.http.port != 0 {
             logger.info("draining", metadata: ["delay": "\(delay)"])
             try? await Task.sleep(nanoseconds: delay.rawValue * 1_000_000)
         }

@@ -13,7 +13,7 @@ extension DatabaseFactories {
         -> DatabaseAssembly
     {
         let location = configuration.path(Settings.location)
-        let addresses = configuration.value(Settings.standbyOf) ?? []
+        let addresses = record.addresses(configured: configuration.configuredPrimary)
         let delay = configuration.value(Settings.standbyDelay)
         if record.isPaused, delay == 0 {
             throw GraphError(
@@ -22,7 +22,16 @@ extension DatabaseFactories {
             )
         }
         let dialer = BackupDialer(security: try configuration.securityForPrimary(logger))
-        let primary = PrimaryReference(addresses.map(\.description))
+        let primary = PrimaryReference(addresses)
+        if addresses != configuration.configuredPrimary {
+            logger.warning(
+                "this server has stepped down in a switch: set \(Settings.standbyOf.name)=\(addresses.joined(separator: ",")), so that it stays a standby if it loses its files"
+            )
+        }
+        if record.succession != nil {
+            try MemberRemains(beside: location, try configuration.storeFileSystem(), Store.Options(configuration))
+                .settle()
+        }
         let home = try StandbyDatabase(
             at: location, try configuration.storeFileSystem(), Store.Options(configuration), of: primary
         ) {
@@ -43,6 +52,7 @@ extension DatabaseFactories {
         } else {
             (assembly, setup.membership) = try await asMember(home, configuration, logger)
         }
+        setup.backupAddress = assembly.backupAddress
         assembly.standby = (home, setup)
         assembly.untilServing = { await home.untilReadable() }
         return assembly
@@ -89,27 +99,40 @@ extension Configuration {
         let isMember = value(Settings.mode) == .ha
         // A member may have been promoted before it had a copy.
         if recorded?.isPromoted == true, isMember || Store.exists(layout.location) { return nil }
-        guard value(Settings.standbyOf) != nil else {
-            guard recorded?.isPromoted == false else { return nil }
+        let standing = recorded.flatMap { $0.isPromoted ? nil : $0 }
+        guard !(standing?.addresses(configured: configuredPrimary) ?? configuredPrimary).isEmpty else {
+            guard standing != nil else { return nil }
             throw GraphError(
                 .configuration,
                 "\(key) is missing, and \(layout.location) is a standby's. Set it again, also if the primary is gone. To make this server a primary, then run: martlet cluster promote --detach"
             )
         }
-        if isMember { try requireFitForStandbyMember(layout) }
-        if let recorded, !recorded.isPromoted { return recorded }
-        var record = StandbyRecord()
+        try requireSettingsOfStandby()
+        if isMember, standing?.succession == nil { try requireNoMemberState(layout) }
+        if let standing { return standing }
+        var record = StandbyRecord(id: .random())
         record.unproven = try layout.databasesWithStores()
         return record
     }
 
-    private func requireFitForStandbyMember(_ layout: InstallationLayout) throws(GraphError) {
+    /// Those of `ha.standby_of`.
+    var configuredPrimary: [String] { value(Settings.standbyOf)?.map(\.description) ?? [] }
+
+    func requireSettingsOfStandby() throws(GraphError) {
+        guard value(Settings.mode) == .ha else { return }
+        if let id = value(Settings.serverID), id == StandbyRegister.successorID.rawValue {
+            throw GraphError(
+                .configuration, "\(Settings.serverID.name)=\(id) is reserved in a standby: take a lower one")
+        }
         guard value(Settings.standbyDelay) == 0 else {
             throw GraphError(
                 .configuration,
                 "\(Settings.standbyDelay.name): only a standby that is a single server can have a delay. Remove it, or set \(Settings.mode.name)=SINGLE"
             )
         }
+    }
+
+    private func requireNoMemberState(_ layout: InstallationLayout) throws(GraphError) {
         // What it has promised there would count after a promotion, for another history.
         guard POSIXFileSystem().exists(layout.location + ".member") else { return }
         throw GraphError(
@@ -138,7 +161,7 @@ extension Configuration {
     }
 
     /// nil for plain text.
-    fileprivate func securityForPrimary(_ logger: Logger) throws(GraphError) -> TLSClient? {
+    func securityForPrimary(_ logger: Logger) throws(GraphError) -> TLSClient? {
         let secretPath = path(Settings.standbySecretFile)
         if value(Settings.standbyPlainText) {
             guard secretPath != nil else { return nil }
@@ -158,7 +181,7 @@ extension Configuration {
 }
 
 extension InstallationLayout {
-    fileprivate func databasesWithStores() throws(GraphError) -> Set<DatabaseID> {
+    func databasesWithStores() throws(GraphError) -> Set<DatabaseID> {
         let disk = POSIXFileSystem()
         let names = disk.exists(directory) ? try translatingErrors(of: disk.list(directory)) : []
         let created = names.compactMap { UInt32($0) }.map { DatabaseID(UInt64($0)) }

@@ -70,6 +70,7 @@ struct StandbyMemberParts: Sendable {
     {
         let backup = try await BackupAssembly.ofMember(configuration, network.security, pipeline: home, logger)
         var assembly = DatabaseAssembly(home)
+        assembly.backupAddress = backup.address
         assembly.offerForBackups = { backup.offer($0) }
         if let coordinator { assembly.coordinatorCounts = { coordinator.counts } }
         assembly.changeCoordinator = { address, isAdded throws(GraphError) in

@@ -9,6 +9,8 @@ extension MemberGroup {
     /// Lets other members take over all masterships while this one still serves. They also get the time to learn that they
     /// must pass requests on to others: one that met the end of its connection would have an unknown outcome.
     package func handOver() async {
+        // All members stop, and a new master would only add an entry for the successor to fetch.
+        if hasSteppedDown { return }
         let noticeEnd = hasAllocations ? Instant.now + options.leaseTime / 2 : nil
         if noticeEnd != nil { announceStop() }
         await withTaskGroup(of: Void.self) { tasks in
@@ -110,7 +112,7 @@ extension MemberGroup {
 }
 
 /// Runs work that blocks on a thread of its own, because the query threads may refuse work.
-func onOwnThread<Outcome: Sendable>(_ work: @escaping @Sendable () -> Outcome) async -> Outcome {
+package func onOwnThread<Outcome: Sendable>(_ work: @escaping @Sendable () -> Outcome) async -> Outcome {
     await withCheckedContinuation { continuation in
         _ = DedicatedThread(name: "martlet-command") { continuation.resume(returning: work()) }
     }
