@@ -1,7 +1,7 @@
 """The drill of docs/operating/standby.md, on six machines that are network namespaces.
 
 Two regions of three members are 100 ms apart. Drivers write to several databases, with logins. Then the first region vanishes
-without closing a connection, and comes back by a planned switch.
+without closing a connection. When it is back it steps down, and later takes the writes again by a planned switch.
 Usage: drill.py DIRECTORY. Exits with 77 where there are no namespaces.
 """
 
@@ -70,10 +70,17 @@ class Regions:
             if not standby_of:
                 words = [PROGRAM, "admin", "set-initial-password", "--config", file]
                 subprocess.run(words, input=PASSWORD, text=True, check=True, stdout=subprocess.DEVNULL)
-            with open(directory / "console.log", "w") as log:
-                words = [*self.router.words(machine), PROGRAM, "server", "console", "--config", file]
-                self.processes[machine] = subprocess.Popen(words, stdout=log, stderr=log)
+        self.run(region)
         self.until_well(region)
+
+    def run(self, region):
+        for machine in region:
+            directory = self.place / f"machine{machine}"
+            with open(directory / "console.log", "a") as log:
+                words = [PROGRAM, "server", "console", "--config", directory / "martlet.properties"]
+                self.processes[machine] = subprocess.Popen(
+                    [*self.router.words(machine), *words], stdout=log, stderr=log
+                )
 
     def kill(self, region):
         for machine in region:
@@ -157,7 +164,7 @@ def promote(regions):
     until("the status tells", lambda: "no member of the primary" in regions.command(FAR, "status", "--check").stdout)
     print(regions.command(FAR, "status", "--check").stdout)
     start = time.monotonic()
-    promotion = regions.command(FAR, "promote", "--detach")
+    promotion = regions.command(FAR, "promote")
     assert promotion.returncode == 0, promotion.stderr
     with regions.driver(FAR) as admin:
         for database in DATABASES:
@@ -182,19 +189,20 @@ def check_data_and_users(regions, writers, lost_at):
 
 
 def go_back(regions, writers):
-    """The former primary's data is moved away and read, and its machines become a standby of the new one."""
-    for machine in NEAR:
-        (regions.place / f"machine{machine}").rename(regions.place / f"former{machine}")
+    """The former primary starts as it was. It steps down and follows, and what only it had can be read."""
+    regions.run(NEAR)
+    start = time.monotonic()
+    regions.router.heal()
+    regions.keep_apart()
+    until("it has stepped down", lambda: "this is a standby" in regions.command(NEAR, "status", "--check").stdout)
+    print(f"the former primary is a standby {time.monotonic() - start:.1f} s after the network has healed")
+    regions.until_well(NEAR)
+
     counts = []
-    for machine in NEAR:
-        store = regions.place / f"former{machine}/graph.db"
+    for store in regions.place.glob("machine*/graph.db.before-copy-*"):
         words = [PROGRAM, "shell", "--readonly", "--format", "csv", "--path", store, "MATCH (n:Item) RETURN count(n)"]
         counts.append(int(subprocess.check_output(words, text=True).split()[-1]))
     assert max(counts) == len(writers[0].acknowledged_at), counts
-
-    regions.router.heal()
-    regions.keep_apart()
-    regions.start(NEAR, standby_of=FAR)
     with regions.driver(NEAR) as near, regions.driver(FAR) as far:
         for database in DATABASES:
             assert keys(near, database) == keys(far, database)

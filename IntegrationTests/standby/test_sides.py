@@ -25,7 +25,7 @@ def test_a_detached_standby_is_a_primary_of_its_own_also_after_a_crash(start, cl
     standby.until_following("neo4j", "sales", "system")
     reached = standby.databases()["sales"]["applied_tx"]
 
-    assert "--detach" in command("cluster", "promote", server=standby, code=2)
+    assert "--detach" in command("cluster", "promote", server=standby, code=1)
     report = command("cluster", "promote", "--detach", server=standby)
     assert [line.split()[1] for line in report.splitlines() if line.startswith("sales")] == [str(reached)]
     client.add(standby, 2, "sales")

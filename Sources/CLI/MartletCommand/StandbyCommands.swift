@@ -9,8 +9,9 @@ extension ClusterCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             abstract: "Make a standby a primary.",
             discussion: """
-                With --switch nothing is lost: the primary stops writing, and follows the standby afterwards. If the command \
-                is interrupted, repeat it or add --undo. With --detach, what the standby has not got is lost to it. Either \
+                Without a flag it is for a disaster, and is refused while the primary answers. What the standby has not got is \
+                lost, and the former primary steps down if it comes back. With --switch nothing is lost: the primary stops \
+                writing, and follows the standby afterwards. If that is interrupted, repeat it or add --undo. The command \
                 returns when the standby takes writes. Clients have to connect again.
                 """)
 
@@ -19,7 +20,7 @@ extension ClusterCommand {
 
         @OptionGroup var trust: TrustOptions
 
-        @Flag(help: "Leave the former primary as it is: if it runs, it goes on taking writes.")
+        @Flag(help: "For a rehearsal: leave the former primary alone, so that both take writes.")
         var detach: Bool = false
 
         @Flag(name: .customLong("switch"), help: "Have the primary and the standby change places.")
@@ -38,12 +39,9 @@ extension ClusterCommand {
         var undo: Bool = false
 
         func validate() throws {
-            guard detach != switches else {
-                throw ValidationError(
-                    "Say --switch, or --detach if the former primary is gone or may go on taking writes.")
-            }
+            if detach, switches { throw ValidationError("Say either --switch or --detach.") }
             if switches, primary == nil { throw ValidationError("--switch needs --primary.") }
-            if detach, primary != nil || standbyAt != nil || undo {
+            if !switches, primary != nil || standbyAt != nil || undo {
                 throw ValidationError("--primary, --standby-at and --undo go with --switch.")
             }
         }
@@ -51,7 +49,7 @@ extension ClusterCommand {
         func run() async throws {
             let standby = try trust.client(for: from)
             let say: (String) -> Void = { StandardStream.output.writeLine($0) }
-            guard let primary else { return try await StandbyTool.detach(standby, say: say) }
+            guard let primary else { return try await StandbyTool.promote(detaches: detach, standby, say: say) }
             let change = PlannedSwitch(to: standby, from: try trust.client(for: primary), say: say)
             if undo { return try await change.undo() }
             try await change.finish(reachingStandbyAt: standbyAt?.split(separator: ",").map(String.init))

@@ -285,7 +285,7 @@ extension MemberCore {
         }
         hard.founding = next.storeID
         actions.append(.persist(hard))
-        next.begin(max(hard.promised, log.last.epoch).next, master: id, at: log.durable)
+        next.begin(max(hard.promised, log.last.epoch, options.epochBeforeFounding).next, master: id, at: log.durable)
         next.syncSet = [id]
         next.clusterVersion = versionAtFounding(register)
         if next.clusterVersion >= 2 { next.commitMode = options.commitMode }

@@ -64,6 +64,8 @@ public struct ReplicationOptions: Sendable {
     package var foundsWithDatabases: Bool = false
     /// A store that is from an installation which allowed CREATE DATABASE. A cluster that is founded on it does so too.
     package var storeThatAllowsDatabases: StoreID?
+    /// A cluster or a database that this member founds begins with a later epoch than this, whatever its log has.
+    package var epochBeforeFounding: Epoch = .zero
     /// Rules that this member breaks on purpose: how the simulator proves that it would notice.
     package var brokenRules: Set<BrokenRule> = []
 

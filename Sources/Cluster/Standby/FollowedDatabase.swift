@@ -6,7 +6,7 @@ internal import GraphModel
 ///
 /// | stage | ends when | next |
 /// | --- | --- | --- |
-/// | idle | a member has the database, and is as far | subscribed; copying, if there is no sound store or no log for it |
+/// | idle | a member has the database, and is as far | subscribed; copying, if there is no sound store or no log for it, or a later ``Timeline`` has superseded it |
 /// | subscribed | the member refuses or goes, or gives nothing while another one has more | idle |
 /// | copying | the copy is whole; it fails | copied; idle |
 /// | copied | a member has released the copy's last transaction | idle, on the new store |
@@ -114,12 +114,18 @@ struct FollowedDatabase {
     ) -> Step? {
         refusals = refusals.filter { now < $0.value.until }
         // Readers must never go back in time.
-        let farEnough = candidates.filter { $0.offer.applied >= held.position.transactionID }
+        let farEnough = candidates.filter {
+            $0.offer.applied >= held.position.transactionID && $0.offer.timeline >= Timeline(of: held.position)
+        }
         let willing = farEnough.filter { refusals[$0.source] == nil }
         switch stage {
         case .idle:
             dissatisfiedSince = nil
             guard mayTake, held.obstacle == nil else { return nil }
+            let superseding = candidates.filter { supersedes($0, held) }
+            guard superseding.isEmpty else {
+                return mayCopy && held.mayBeReplaced ? Self.best(of: superseding).map { .copy(source: $0.source) } : nil
+            }
             if held.hasStore, !held.isDamaged, let best = Self.best(of: willing) {
                 return .subscribe(source: best.source)
             }
@@ -137,6 +143,16 @@ struct FollowedDatabase {
             let isReleased = candidates.contains { candidate in candidate.offer.released.map { $0 >= end } ?? false }
             return mayTake && isReleased && held.mayBeReplaced ? .install : nil
         }
+    }
+
+    /// Whether the store has transactions that a promotion after a disaster has left out. One that is ahead of a later timeline
+    /// has another entry where that begins.
+    private func supersedes(_ candidate: Candidate, _ held: HeldDatabase) -> Bool {
+        guard held.hasStore, candidate.offer.timeline > Timeline(of: held.position) else { return false }
+        guard let refusal = refusals[candidate.source]?.refusal else {
+            return candidate.offer.applied < held.position.transactionID
+        }
+        return refusal == .parted
     }
 
     private static func best(of candidates: [Candidate]) -> Candidate? { candidates.max { $0.isWorse(than: $1) } }

@@ -86,7 +86,12 @@ package struct Follower: Sendable {
         case .refused(let id, let ticket, let refusal, let reason):
             guard case .subscribed(source, ticket, _, _)? = databases[id]?.stage else { return }
             if refusal == .parted, unproven.insert(id).inserted { actions.append(.recordUnproven(unproven)) }
-            let text = Self.explanation(of: refusal, by: sources.address(of: source), reason)
+            let isLater =
+                sources.links[source]?.offers[id]?.timeline ?? .first > Timeline(of: held[id]?.position ?? .zero)
+            let text =
+                refusal == .parted && isLater
+                ? "\(sources.address(of: source)) was promoted without its last transactions, so the store is set aside and copied again"
+                : Self.explanation(of: refusal, by: sources.address(of: source), reason)
             noteRefusal(refusal, by: source, of: id, text, now: now, &actions)
         }
     }
@@ -226,6 +231,10 @@ package struct Follower: Sendable {
             database.stage = .idle
             actions.append(.send(.unfollow(id), source: source))
         case .copy(let source):
+            let isOfLaterTimeline = candidates.contains { $0.offer.timeline > Timeline(of: held.position) }
+            if held.hasStore, isOfLaterTimeline, unproven.insert(id).inserted {
+                actions.append(.recordUnproven(unproven))
+            }
             database.stage = .copying(source: source)
             actions.append(.copy(id, source: source))
         case .install:

@@ -116,6 +116,8 @@ package struct FollowerStatus: Sendable {
     package var id: StandbyID = .none
     /// For a former primary.
     package var succession: Succession?
+    /// Only the leader of a cluster can rule that out.
+    package var mayPrimaryAnswer: Bool = true
     /// What the members of the primary say that can be followed now.
     var primaryProfiles: [SourceProfile] = []
 
@@ -127,7 +129,9 @@ package struct FollowerStatus: Sendable {
     package var isInSwitch: Bool {
         let isSuccessor = id != .none && primaryProfiles.contains { $0.successor == id }
         guard let succession else { return isSuccessor }
-        return isSuccessor || !succession.isGiven || primaryProfiles.contains { $0.standbyID == succession.successor }
+        let isSuccessorStandby =
+            !succession.followsDisaster && primaryProfiles.contains { $0.standbyID == succession.successor }
+        return isSuccessor || !succession.isGiven || isSuccessorStandby
     }
 
     /// Step 4 of a ``Succession``. Throws `.unavailable` unless the primary has given way to this standby, and has nothing more.

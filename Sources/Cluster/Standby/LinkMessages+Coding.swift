@@ -90,6 +90,7 @@ extension StandbyMessage {
         case positions
         case report
         case leave
+        case supersede
     }
 
     package func encode() -> [UInt8] {
@@ -118,6 +119,11 @@ extension StandbyMessage {
         case .leave(let name):
             writer.write(Tag.leave.rawValue)
             writer.write(string: name)
+        case .supersede(let supersession):
+            writer.write(Tag.supersede.rawValue)
+            writer.write(supersession.storeID.rawValue)
+            writer.write(supersession.timeline.rawValue)
+            writer.write(string: supersession.addresses.joined(separator: ","))
         }
         return writer.takeBytes()
     }
@@ -137,6 +143,11 @@ extension StandbyMessage {
             self = .positions(positions)
         case .report: self = .report(name: try reader.readName(), lag: Milliseconds(try reader.readCounter()))
         case .leave: self = .leave(name: try reader.readName())
+        case .supersede:
+            let storeID = StoreID(try reader.read())
+            let timeline = Timeline(try reader.read())
+            let addresses = try reader.readString().split(separator: ",").map(String.init)
+            self = .supersede(Supersession(of: storeID, by: timeline, at: addresses))
         }
     }
 }
@@ -175,6 +186,7 @@ extension Offer {
         writer.write(applied.rawValue)
         writer.write(optional: released?.rawValue)
         writer.write(optional: age?.rawValue)
+        writer.write(timeline.rawValue)
     }
 
     fileprivate init(_ reader: inout ByteReader) throws(MalformedBytes) {
@@ -182,6 +194,7 @@ extension Offer {
         applied = TransactionID(try reader.readCounter())
         released = try reader.readOptionalCounter().map { TransactionID($0) }
         age = try reader.readOptionalCounter().map { Milliseconds($0) }
+        timeline = Timeline(try reader.read())
     }
 }
 

@@ -36,6 +36,8 @@ package struct Offer: Sendable, Equatable {
     package var released: TransactionID?
     /// For how long the member has known less than its master; nil while it is out of touch with one.
     package var age: Milliseconds?
+    /// That of the last transaction that it has applied.
+    package var timeline: Timeline = .first
 
     package init(committed: TransactionID, applied: TransactionID, released: TransactionID?, age: Milliseconds?) {
         self.committed = committed
@@ -101,6 +103,8 @@ package enum StandbyMessage: Sendable, Equatable {
     case report(name: String, lag: Milliseconds)
     /// The standby will not come back, so nothing need be kept for it.
     case leave(name: String)
+    /// From a former standby.
+    case supersede(Supersession)
 }
 
 extension [LogRecord] {

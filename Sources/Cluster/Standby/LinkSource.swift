@@ -32,12 +32,15 @@ package struct LinkSource {
     package enum News: Equatable {
         case report(name: String, lag: Milliseconds, positions: [DatabaseID: TransactionID])
         case left(name: String)
+        case superseded(Supersession)
     }
 
     private struct Stream {
         let subscription: Subscription
         /// The last entry that has gone out; nil before the subscription is accepted.
         var sent: LogPosition?
+        /// Then `sent` may be of another history, which would show only with the entry after it.
+        var isOfFormerStore: Bool = false
     }
 
     private struct Refused: Error {
@@ -84,6 +87,7 @@ package struct LinkSource {
             for (database, transaction) in changed { standbyPositions[database] = transaction }
         case .report(let name, let lag): return .report(name: name, lag: lag, positions: standbyPositions)
         case .leave(let name): return .left(name: name)
+        case .supersede(let supersession): return .superseded(supersession)
         }
         guard max(streams.count, standbyPositions.count) <= Self.databaseCountMaximum else {
             throw GraphError(.invalidRequest, "a standby names more than \(Self.databaseCountMaximum) databases")
@@ -110,7 +114,10 @@ package struct LinkSource {
 
     private mutating func observe(_ site: some SourceSite) -> [DatabaseID: Offer] {
         let databases = site.databases
-        for (id, store) in stores where databases[id]?.store !== store { gate.forget(id) }
+        for (id, store) in stores where databases[id]?.store !== store {
+            gate.forget(id)
+            if streams[id]?.sent != nil { streams[id]?.isOfFormerStore = true }
+        }
         stores = databases.mapValues(\.store)
         let applied = stores.mapValues(\.applied.transactionID)
         // In this order: positions, time, users.
@@ -123,6 +130,7 @@ package struct LinkSource {
             invariant(released ?? own <= own, "only what is applied is released")
             let committed = TransactionID(own.rawValue + database.lagTransactions)
             offers[id] = Offer(committed: committed, applied: own, released: released, age: database.age)
+            offers[id]?.timeline = Timeline(of: database.store.applied)
         }
         return offers
     }
@@ -157,6 +165,7 @@ package struct LinkSource {
         guard let store = stores[subscription.database] else {
             throw Refused(refusal: .unavailable, reason: "it does not have the database open")
         }
+        if stream.isOfFormerStore { throw Refused(refusal: .unavailable, reason: "its store was replaced") }
         if stream.sent == nil {
             try Self.require(subscription, in: store)
             stream.sent = subscription.position

@@ -201,6 +201,12 @@ struct Sources {
         }
     }
 
+    /// True until a source is known to be silent or out of reach.
+    private func mayAnswer(_ source: Int, now: Instant) -> Bool {
+        guard let link = links[source], link.wallClock(now: now) != nil else { return ends[source] == nil }
+        return link.isHeard(now: now) && link.profile?.storeID == installation
+    }
+
     /// Without the databases.
     func status(now: Instant) -> FollowerStatus {
         var status = FollowerStatus()
@@ -210,6 +216,7 @@ struct Sources {
         status.sources = options.addresses.indices.filter(isDialled).map { source in
             FollowerStatus.Source(address: all[source].address, problem: problem(of: source, now: now))
         }
+        status.mayPrimaryAnswer = options.addresses.indices.contains { mayAnswer($0, now: now) }
         let followed = options.addresses.indices.filter { isDialled($0) && problem(of: $0, now: now) == nil }
         status.primaryProfiles = followed.compactMap { links[$0]?.profile }
         for source in indices where isHeardMember(source, now: now) {

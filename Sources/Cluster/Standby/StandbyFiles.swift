@@ -11,6 +11,12 @@ package struct StandbyRecord: Sendable, Equatable {
 
     /// It outranks the settings, so that a restart with an old configuration neither promotes nor demotes.
     package var isPromoted: Bool = false
+    /// The one that its promotion has begun after a disaster.
+    package var timeline: Timeline?
+    /// Whether the stores of a single server have an entry of that.
+    package var isTimelineBegun: Bool = false
+    /// Whether the former primary has been met as a standby since.
+    package var isFormerPrimaryFenced: Bool = false
     /// See ``Delay``.
     package var isPaused: Bool = false
     /// The databases whose stores may have what the primary lacks: they were there before the server became a standby, or a
@@ -35,6 +41,9 @@ package struct StandbyRecord: Sendable, Equatable {
         Self.format.encode { writer in
             writer.write(id.rawValue)
             writer.write(isPromoted)
+            writer.write((timeline ?? .first).rawValue)
+            writer.write(isTimelineBegun)
+            writer.write(isFormerPrimaryFenced)
             writer.write(isPaused)
             writer.write(UInt32(unproven.count))
             for database in unproven.sorted() { writer.write(database.rawValue) }
@@ -52,6 +61,10 @@ package struct StandbyRecord: Sendable, Equatable {
         var reader = try Self.format.body(of: bytes)
         id = StandbyID(try reader.read())
         isPromoted = try reader.readBool()
+        let number: UInt32 = try reader.read()
+        timeline = number == 0 ? nil : Timeline(number)
+        isTimelineBegun = try reader.readBool()
+        isFormerPrimaryFenced = try reader.readBool()
         isPaused = try reader.readBool()
         for _ in 0..<(try reader.readCount(minimumByteCountOfElement: 8)) { unproven.insert(try reader.readDatabase()) }
         guard try reader.readBool() else { return }
@@ -93,6 +106,7 @@ package struct StandbyRoster: Sendable, Equatable {
 
     package mutating func note(_ news: LinkSource.News, wallClock: Int64) {
         switch news {
+        case .superseded: break
         case .left(let name): entries[name] = nil
         case .report(let name, let lag, let positions):
             if entries[name] == nil, entries.count == Self.countMaximum,

@@ -3,6 +3,7 @@ internal import FileSystem
 public import GraphModel
 public import QueryEngine
 package import Security
+internal import Standby
 public import Storage
 internal import Synchronization
 
@@ -59,7 +60,9 @@ public final class Database: Sendable {
     /// What a request asks of the database beside its work.
     public struct RequestOptions: Sendable {
         /// Wait until this transaction is readable here.
-        public var bookmark: TransactionID?
+        public var bookmark: TransactionID? { didSet { bookmarkTimeline = nil } }
+        /// That of the transaction; nil for a plain number, which counts in any.
+        var bookmarkTimeline: Timeline?
         /// Only the master, under its lease, may answer.
         public var isLinearizable = false
         /// Read this instead of what is committed now.
@@ -188,6 +191,11 @@ public final class Database: Sendable {
     public var status: DatabaseStatus {
         var status = pipeline.status
         context.databases.ofServer?.complete(&status, of: id)
+        if context.databases.awaitsFormerPrimary {
+            let warning =
+                "the former primary has not stepped down, and may take writes if it runs: keep clients from it"
+            status.warning = status.warning.map { "\($0); \(warning)" } ?? warning
+        }
         if isAccessReadOnly { status.isReadOnly = true }
         if sharedOptions.all.isReadOnly {
             status.isReadOnly = true
@@ -285,14 +293,18 @@ public final class Database: Sendable {
             try pipeline.requireLinearizable()
             if let readIndex { try await waitUntilApplied(readIndex) }
         }
-        if let bookmark = request.bookmark { try await waitUntilApplied(bookmark) }
+        guard let bookmark = request.bookmark else { return }
+        guard let timeline = request.bookmarkTimeline else { return try await waitUntilApplied(bookmark) }
+        try await waitUntilApplied(bookmark, of: timeline)
     }
 
     /// Whether ``waitUntilReady(for:)`` would return at once.
     public func isReady(for request: RequestOptions) -> Bool {
         if request.isLinearizable { return false }
         guard let bookmark = request.bookmark else { return true }
-        return (try? pipeline.readableStore()).map { $0.applied.transactionID >= bookmark } ?? false
+        guard let applied = (try? pipeline.readableStore())?.applied else { return false }
+        return applied.transactionID >= bookmark
+            && request.bookmarkTimeline.map { $0 == Timeline(of: applied) } != false
     }
 
     /// Returns once what is written here has somebody to order it, or when that took too long.

@@ -20,12 +20,12 @@ extension GraphDatabase {
     public func roleChanges() -> AsyncStream<DatabaseStatus.Role> { database.roles.subscribe() }
 
     /// Covers every write that has returned here. Drivers accept it, too.
-    public var bookmark: String { Bookmark().text(after: lastTransactionID, in: database.id) }
+    public var bookmark: String { database.bookmark(after: lastTransactionID) }
 
     /// Returns when this member can read what a bookmark of any member or driver covers. Throws `.bookmarkTimeout`.
     public func wait(for bookmark: String) async throws(GraphError) {
         var request = Database.RequestOptions()
-        request.bookmark = try Bookmark(latestOf: [.string(bookmark)])[database.id]
+        request.wait(for: try Bookmark(latestOf: [.string(bookmark)]), in: database.id)
         try await database.waitUntilReady(for: request)
     }
 

@@ -98,6 +98,42 @@ import Testing
         #expect(pair.problem == "")
     }
 
+    @Test(arguments: [0, 1, 5], [0, 2])
+    func aLaterTimelineReplacesOnlyAStoreThatHasMore(ownCount: Int, laterCount: Int) throws {
+        let own = try History(copy)
+        for _ in 0..<ownCount { try own.commit() }
+        for _ in 0...laterCount { try primary.store.appendEntry(of: Timeline(1)) }
+        let pair = Pair(copy, following: primary.store)
+        try pair.run(steps: 10)
+        let replacement: [FollowerAction] = [
+            .recordUnproven([.default]), .copy(.default, source: 0), .install(.default, keepsFormer: true),
+            .recordUnproven([]),
+        ]
+        #expect(pair.done == (ownCount == 0 ? [] : replacement))
+        #expect(pair.store.applied == primary.store.applied)
+    }
+
+    /// As the leader of a former primary does, between two looks of its link.
+    @Test(arguments: [1, 3]) func aMemberThatTakesAnotherHistoryIsFollowedIntoIt(formerCount: Int) throws {
+        let later = try primary.store.copy(to: "later", on: CrashableFileSystem())
+        try later.appendEntry(of: Timeline(1))
+        for _ in 0..<formerCount { try primary.commit() }
+        let pair = Pair(copy, following: primary.store)
+        try pair.run()
+        #expect(pair.store.applied == primary.store.applied)
+        pair.member.databases[.default] = SourceDatabase(later)
+        try pair.run(steps: 50)
+        #expect(pair.store.applied == later.applied)
+    }
+
+    @Test func aMemberOfAnEarlierTimelineIsNotAsked() throws {
+        try copy.appendEntry(of: Timeline(1))
+        for _ in 0..<3 { try primary.commit() }
+        let pair = Pair(copy, following: primary.store)
+        try pair.run()
+        #expect(pair.done.isEmpty)
+    }
+
     @Test(arguments: [false, true]) func aStoreBehindTheLogIsCopiedAgain(wasThereBefore: Bool) throws {
         try outgrowTheLog()
         let pair = Pair(copy, following: primary.store, unproven: wasThereBefore ? [.default] : [])

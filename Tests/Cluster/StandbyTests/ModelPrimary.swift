@@ -25,6 +25,14 @@ extension Store {
         try apply(upTo: last.transactionID)
     }
 
+    /// Like the first of a master.
+    func appendEntry(of timeline: Timeline) throws(GraphError) {
+        let entry = LogEntryHeader.encode(
+            kind: .epochStart, epoch: timeline.baseEpoch.next, following: last, wallClockMilliseconds: 0,
+            commitPoint: last.transactionID, commandCount: 0, commands: [])
+        try take([entry])
+    }
+
     func copy(to directory: String, on disk: any FileSystem, _ options: Options = .tiny) throws(GraphError) -> Store {
         try beginCopy().write(to: directory, on: disk)
         return try Store.open(directory, fileSystem: disk, options: options)

@@ -12,6 +12,7 @@ import Testing
                 after: LogPosition(epoch: Epoch(2), transactionID: TransactionID(9), checksum: .max))),
         .unfollow(.firstCreated), .taken(byteCount: 1 << 40), .positions([.default: TransactionID(4), .system: nil]),
         .report(name: "far-1:7474", lag: 12), .leave(name: "far"),
+        .supersede(Supersession(of: StoreID(5), by: Timeline(.max), at: ["a:1", "[::1]:2"])),
     ]
 
     private static func sourceMessages() throws -> [SourceMessage] {
@@ -26,10 +27,11 @@ import Testing
         profile.hasGivenWay = true
         profile.boltAddress = "near:7687"
         profile.memberBoltAddress = "far:7687"
-        let offers: [DatabaseID: Offer] = [
+        var offers: [DatabaseID: Offer] = [
             .default: Offer(committed: TransactionID(3), applied: TransactionID(2), released: TransactionID(1), age: 7),
             .system: Offer(committed: .zero, applied: .zero, released: nil, age: nil),
         ]
+        offers[.default]?.timeline = Timeline(2)
         return [
             .profile(profile), .progress(wallClock: -1, changed: offers, gone: [.firstCreated]),
             .accepted(.system, ticket: 1),
@@ -97,6 +99,8 @@ import Testing
         record.succession?.isGiven = true
         record.supersededAddresses = ["c:1"]
         record.isPromoted = true
+        record.timeline = Timeline(3)
+        record.isTimelineBegun = true
         record.isPaused = true
         record.unproven = [.default, DatabaseID(9)]
         var roster = StandbyRoster()

@@ -71,6 +71,15 @@ import Testing
         }
     }
 
+    @Test func onlyAnEarlierTimelineOfTheSameStoreIsSuperseded() {
+        let news = Supersession(of: StoreID(1), by: Timeline(2), at: ["a:1"])
+        let positions = (1...3).map {
+            LogPosition(epoch: Timeline($0).baseEpoch.next, transactionID: .zero, checksum: 0)
+        }
+        #expect(positions.map { news.concerns(StoreID(1), at: $0) } == [true, false, false])
+        #expect(!news.concerns(StoreID(2), at: positions[0]))
+    }
+
     @Test func readOnlyModeOutlastsAStepDown() {
         var modes = ClusterModes()
         modes.apply(.stepDown)

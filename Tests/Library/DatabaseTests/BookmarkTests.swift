@@ -32,7 +32,14 @@ import Testing
         #expect(text == "120,7:33,10:5")
     }
 
-    @Test(arguments: ["", "x", ",", "1,", "7:", ":3", "7:3:1", "-1", "7:18446744073709551616", "FB:kcwQ"])
+    @Test func theTimelineOfAnotherDatabaseIsCarriedOn() throws {
+        #expect(try bookmark("7:33@2", "7:5,9:1@0").text(after: TransactionID(4), in: .default) == "4,7:33@2,9:1")
+    }
+
+    @Test(arguments: [
+        "", "x", ",", "1,", "7:", ":3", "7:3:1", "-1", "7:18446744073709551616", "FB:kcwQ", "3@", "@1", "3@1@1",
+        "3@4294967296",
+    ])
     func otherTextIsRefused(text: String) {
         #expect(code { () throws(GraphError) in try bookmark(text) } == .invalidBookmark)
     }

@@ -12,6 +12,7 @@ package struct PlannedSwitch {
     private static let lookInterval: Duration = .milliseconds(30)
     /// For each step. Writes are stopped meanwhile.
     private static let patience: Duration = .seconds(60)
+    private static let restartTime: Duration = .seconds(10)
     /// With more, writes would be stopped for too long.
     private static let lagMillisecondsMaximum: Int64 = 5000
     private static let wayOn: String = "Writes are stopped. Mend that and repeat the command, or add --undo"
@@ -31,9 +32,7 @@ package struct PlannedSwitch {
 
     /// - Parameter addresses: by which the former primary reaches the standby's backup services; nil for those that it tells.
     package func finish(reachingStandbyAt addresses: [String]?) async throws(GraphError) {
-        let (successors, formers) = (
-            try await ClusterTool.view(from: standby), try await ClusterTool.view(from: primary)
-        )
+        let (successors, formers) = (try await Self.firstLook(at: standby), try await Self.firstLook(at: primary))
         guard let id = Self.standbyID(successors) else { return try await awaitEnd(formers) }
         if !formers.contains(where: \.isStandby) {
             try await stepDown(formers, for: successors, id, addresses ?? Self.backupAddresses(successors))
@@ -47,7 +46,7 @@ package struct PlannedSwitch {
         }
         say("The primary has given way. From here on the switch cannot be undone.")
         try await promote()
-        try await awaitEnd(try await ClusterTool.view(from: primary))
+        try await awaitEnd(try await Self.firstLook(at: primary))
     }
 
     /// Step 1.
@@ -123,11 +122,15 @@ package struct PlannedSwitch {
 
     /// The standby need not answer.
     package func undo() async throws(GraphError) {
-        let formers = try await ClusterTool.view(from: primary)
+        let formers = try await Self.firstLook(at: primary)
         if formers.contains(where: \.isStandby) {
             if !formers.contains(where: \.hasGivenWay) { await awaitWhatOnlyTheStandbyHas() }
             let asked = formers.first(where: \.isStandby)?.address ?? formers[0].address
-            _ = try await ClusterTool.ask(primary, asked, "promote", body: #"{"undo": true}"#)
+            do throws(GraphError) {
+                _ = try await ClusterTool.ask(primary, asked, "promote", body: #"{"undo": true}"#)
+            } catch  where error.code == .network {
+                throw GraphError(.network, "\(error.message). It may be starting again: repeat the command")
+            }
             try await StandbyTool.untilPrimary(primary)
         } else if formers.first?.string("mode") == "HA" {
             for warning in try await MaintenanceTool.setReadOnly(false, primary) { say(warning) }
@@ -156,6 +159,17 @@ package struct PlannedSwitch {
     }
 
     // MARK: What the sides say
+
+    /// An earlier run may have had a server start again just now.
+    private static func firstLook(at side: AdminClient) async throws(GraphError) -> [View] {
+        let deadline = ContinuousClock.now + restartTime
+        while true {
+            do throws(GraphError) { return try await ClusterTool.view(from: side) } catch {
+                guard error.code == .network, ContinuousClock.now < deadline else { throw error }
+            }
+            try? await Task.sleep(for: lookInterval)
+        }
+    }
 
     private static func standbyID(_ views: [View]) -> String? {
         views.lazy.compactMap { ClusterTool.member($0["standby"], "id")?.scalarText }.first

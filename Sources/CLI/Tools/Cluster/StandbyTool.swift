@@ -43,10 +43,14 @@ package enum StandbyTool {
 
     // MARK: Commands
 
-    /// Makes a standby a primary of its own, and returns when it takes writes.
-    package static func detach(_ client: AdminClient, say: (String) -> Void) async throws(GraphError) {
-        let address = try await MemberDiscovery(client: client).seed().address
-        let answer = try await ClusterTool.ask(client, address, "promote", body: "{\"detach\": true}")
+    /// Makes a standby a primary without the help of the former one, and returns when it takes writes.
+    ///
+    /// - Parameter detaches: whether it is to leave that alone for good.
+    package static func promote(detaches: Bool, _ client: AdminClient, say: (String) -> Void) async throws(GraphError) {
+        let views = try await ClusterTool.view(from: client)
+        let asked = views.first(where: \.leadsStandby) ?? views.first { $0.status != nil } ?? views[0]
+        let body = detaches ? #"{"detach": true}"# : #"{"disaster": true}"#
+        let answer = try await ClusterTool.ask(client, asked.address, "promote", body: body)
         guard case .list(let databases)? = ClusterTool.member(try? JSONParser.parse(Array(answer.utf8)), "databases")
         else {
             throw GraphError(.network, "the server's response names no databases: \(answer)")
@@ -54,7 +58,11 @@ package enum StandbyTool {
         let rows = databases.elements.map { cells($0, "name", "tx", "time", "missing_tx") }
         say(ClusterTool.aligned([["database", "last tx", "committed at", "known to be missing"]] + rows))
         try await untilPrimary(client)
-        say("\nThe standby is a primary now. The former one is not stopped: keep clients from one of the two.")
+        let former =
+            detaches
+            ? "The former one is not stopped: keep clients from one of the two."
+            : "Keep clients from the former one: it takes writes until this one reaches it."
+        say("\nThe standby is a primary now. \(former)")
     }
 
     static func untilPrimary(_ client: AdminClient) async throws(GraphError) {

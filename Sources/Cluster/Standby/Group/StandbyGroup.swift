@@ -48,6 +48,9 @@ package struct StandbyGroup: Sendable {
     private var clients: RegisterClients = RegisterClients()
     private var reset: RegisterReset?
     private var answeredAt: Instant?
+    /// When the standby's own register was last read, and since when that of the default database is known to be in use.
+    private var registerReadAt: Instant?
+    private var foundedSince: Instant?
     /// Whether the register has had this process's addresses.
     private var hasJoined: Bool = false
     /// Why this member takes no part.
@@ -89,6 +92,7 @@ package struct StandbyGroup: Sendable {
 
     package mutating func receive(_ reply: RegisterReply, now: Instant, into actions: inout [Action]) {
         if case .value = reply.outcome { answeredAt = now }
+        if case .value = reply.outcome, reply.database == StandbyRegister.id { registerReadAt = now }
         let before = register
         clients.receive(reply, now: now, into: &actions)
         reset?.receive(reply, now: now, into: &actions)
@@ -171,6 +175,7 @@ package struct StandbyGroup: Sendable {
         clients.tick(now: now, into: &actions)
         guard let register, let ofDefault = clients[.default], let own else { return }
         if takesWrites(register, ofDefault) { return actions.append(.promote) }
+        if mayHaveMissedPromotion(register, ofDefault, now: now) { return }
         if register.stored.member(id) == own { hasJoined = true }
         let found = obstacle(to: own, register, ofDefault)
         if let found, found != obstacle { actions.append(.note(.error, found)) }
@@ -202,6 +207,15 @@ package struct StandbyGroup: Sendable {
         return register.phase == .promoted || register.phase == .steppingDown && !ofDefault.modes.hasSteppedDown
     }
 
+    /// The two registers are read apart, so the founding may be seen before the promotion that has led to it.
+    private mutating func mayHaveMissedPromotion(
+        _ register: StandbyRegister, _ ofDefault: ClusterRegister, now: Instant
+    ) -> Bool {
+        foundedSince = ofDefault.isInUse ? foundedSince ?? now : nil
+        guard let foundedSince, register.stored.revision > 0 else { return false }
+        return registerReadAt ?? foundedSince < foundedSince + Self.coordinatorSilenceMaximum
+    }
+
     /// Step 2. Returns whether it is complete.
     private mutating func prepareFounding(
         _ ofDefault: ClusterRegister, by hosts: [MemberID], _ databases: [DatabaseID], now: Instant,
@@ -227,7 +241,7 @@ package struct StandbyGroup: Sendable {
         -> String?
     {
         let name = "member \(id.rawValue)"
-        if ofDefault.storeID != .none, !ofDefault.modes.hasSteppedDown {
+        if ofDefault.isInUse {
             return
                 "the coordinators are those of a cluster that takes writes: give the standby its own, with empty files"
         }
@@ -283,4 +297,8 @@ package struct StandbyGroup: Sendable {
         let patience = isLevel ? (hearsAll ? 0 : Self.leaderPatience) : Self.levellingTimeMaximum
         return now >= since + patience
     }
+}
+
+extension ClusterRegister {
+    fileprivate var isInUse: Bool { storeID != .none && !modes.hasSteppedDown }
 }

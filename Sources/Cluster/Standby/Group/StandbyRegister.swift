@@ -35,6 +35,14 @@ package struct StandbyRegister: Sendable, Equatable {
         set { stored.master = newValue }
     }
 
+    /// The one that its promotion begins.
+    package private(set) var timeline: Timeline? {
+        get { Timeline(of: stored.startPosition) == .first ? nil : Timeline(of: stored.startPosition) }
+        set {
+            stored.startPosition = LogPosition(epoch: (newValue ?? .first).baseEpoch, transactionID: .zero, checksum: 0)
+        }
+    }
+
     /// By id.
     package var members: [ClusterRegister.Member] { stored.members.filter { $0.id != Self.successorID } }
 
@@ -75,10 +83,12 @@ package struct StandbyRegister: Sendable, Equatable {
         if leader == id { leader = nil }
     }
 
-    /// Throws as ``SideChange/apply(to:isPromoted:)`` does.
+    /// Throws as ``SideChange/apply(to:isPromoted:timeline:)`` does.
     mutating func apply(_ change: SideChange) throws(GraphError) {
         var isPromoted = phase != .following
-        try change.apply(to: &succession, isPromoted: &isPromoted)
+        var (succession, timeline) = (succession, timeline)
+        try change.apply(to: &succession, isPromoted: &isPromoted, timeline: &timeline)
+        (self.succession, self.timeline) = (succession, timeline)
         if isPromoted, phase == .following { advance(to: .levelling) }
     }
 

@@ -40,22 +40,41 @@ package struct Succession: Sendable, Equatable {
         self.successor = successor
         self.addresses = addresses
     }
+
+    /// Whether the successor was promoted without this side's leave.
+    package var followsDisaster: Bool { successor == .none }
+
+    /// One that cannot be undone, and gives no standby leave to be promoted.
+    package static func irrevocable(at addresses: [String]) -> Succession {
+        var succession = Succession(to: .none, at: addresses)
+        succession.isGiven = true
+        return succession
+    }
 }
 
 /// What an operator asks of a standby's side.
 package enum SideChange: Sendable, Equatable {
     /// Whoever asks has made sure that the standby may.
     case promote
+    /// The same after a disaster.
+    case begin(Timeline)
     /// Promotes a former primary that has not given its place away.
     case undo
     case give(to: StandbyID)
 
     /// Makes the change, unless it is made already. Throws `.invalidRequest` where another one has come first.
     ///
-    /// - Parameter isPromoted: also while the promotion is under way.
-    package func apply(to succession: inout Succession?, isPromoted: inout Bool) throws(GraphError) {
+    /// - Parameters:
+    ///   - isPromoted: also while the promotion is under way.
+    ///   - timeline: the one that the promotion begins, if any.
+    package func apply(to succession: inout Succession?, isPromoted: inout Bool, timeline: inout Timeline?)
+        throws(GraphError)
+    {
         switch self {
         case .promote: isPromoted = true
+        case .begin(let next):
+            if !isPromoted { timeline = next }
+            isPromoted = true
         case .undo:
             guard let succession else {
                 throw GraphError(.invalidRequest, "this standby has not been a primary: there is no switch to undo")

@@ -60,7 +60,8 @@ extension DatabaseRegistry {
     /// Returns once they have. Throws as any wait for a bookmark does.
     package func untilAccounts(asOf bookmark: Bookmark) async throws(GraphError) {
         let database = try administering()
-        guard let wanted = bookmark[database.id] else { return }
+        guard let mark = bookmark.mark(of: database.id), case let wanted = mark.transaction else { return }
+        try database.requireNotLost(wanted, of: mark.timeline)
         guard database.id == .system else { return try await database.waitUntilApplied(wanted) }
         let deadline = Instant.now + database.options.bookmarkTimeout
         while !hasAccounts(asOf: bookmark) {

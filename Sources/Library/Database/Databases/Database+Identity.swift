@@ -52,12 +52,13 @@ extension Database {
 
     /// The bookmark for the answer to a request that brought one, and has made or seen a transaction here.
     package func bookmark(after transactionID: TransactionID, carrying brought: Bookmark) -> String {
-        guard brought.namesOtherDatabases else { return brought.text(after: transactionID, in: id) }
+        let mark = Bookmark.Mark(transaction: transactionID, timeline: timeline)
+        guard brought.namesOtherDatabases else { return brought.text(after: mark, in: id) }
         let catalog = context.databases.catalog
         let living = brought.without { other in
             other >= .firstCreated && other < catalog.nextID && catalog[other]?.holdsName != true
         }
-        return living.text(after: transactionID, in: id)
+        return living.text(after: mark, in: id)
     }
 
     /// Throws `.semanticError` in `system`, which has no graph.

@@ -31,6 +31,7 @@ package final class DatabaseRegistry: Sendable {
     private let hasHadSeveral: Atomic<Bool> = Atomic(false)
     private let isInCluster: Atomic<Bool> = Atomic(false)
     private let followsPrimary: Atomic<Bool> = Atomic(false)
+    private let looksForFormerPrimary: Atomic<Bool> = Atomic(false)
     private let currentFeed: BriefMutex<AccountFeed?> = BriefMutex(nil)
     private let currentAccessPolicy: BriefMutex<AccessPolicy> = BriefMutex(AccessPolicy())
 
@@ -67,6 +68,12 @@ package final class DatabaseRegistry: Sendable {
     var mayLag: Bool { isInCluster.load(ordering: .relaxed) || isStandby }
 
     package var isStandby: Bool { followsPrimary.load(ordering: .relaxed) }
+
+    /// Whether this was a standby until a disaster, and its former primary may still take writes.
+    package var awaitsFormerPrimary: Bool {
+        get { looksForFormerPrimary.load(ordering: .relaxed) }
+        set { looksForFormerPrimary.store(newValue, ordering: .relaxed) }
+    }
 
     /// nil unless this is a member whose clients log in.
     var accountFeed: AccountFeed? {

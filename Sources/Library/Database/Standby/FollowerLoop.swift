@@ -39,7 +39,7 @@ final class FollowerLoop: @unchecked Sendable {
     /// Gets the findings of each round.
     var publish: (FollowerStatus, DatabaseReport, _ open: Set<DatabaseID>) -> Void = { _, _, _ in }
     /// Is called in each round once the standby's cluster is promoted.
-    var promote: () -> Void = {}
+    var promote: (Timeline?) -> Void = { _ in }
     /// Gets the users by which clients are to be served; nil for those of the stores.
     var enforce: (Result<Accounts?, GraphError>) -> Void = { _ in }
 
@@ -136,7 +136,7 @@ final class FollowerLoop: @unchecked Sendable {
         }
         publish(status, report, site.openIDs)
         noteAllowance()
-        if group?.isPromoted == true { promote() }
+        if group?.isPromoted == true { promote(group?.promotedTimeline) }
     }
 
     private var sourcesOfSingleServer: SourceChoice {

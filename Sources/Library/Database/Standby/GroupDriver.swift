@@ -39,6 +39,9 @@ struct GroupDriver {
 
     var sources: SourceChoice { group.sources }
 
+    /// The one that the promotion has begun.
+    var promotedTimeline: Timeline? { group.register?.timeline }
+
     /// nil until it is read, and where it is not this standby's.
     var register: StandbyRegister? { group.obstacle == nil ? group.register : nil }
 

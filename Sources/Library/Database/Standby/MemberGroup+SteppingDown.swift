@@ -25,6 +25,13 @@ extension MemberGroup {
         }
     }
 
+    /// The same for a cluster that a later timeline has superseded. Only the master does anything.
+    package func stepDownAtOnce(for succession: Succession) async throws(GraphError) {
+        guard home.current.isMaster, !hasSteppedDown else { return }
+        try await home.change(.readOnly(true))
+        try await stepDown(for: succession)
+    }
+
     private func record(_ succession: Succession, _ members: [ClusterRegister.Member]) throws(GraphError) {
         let deadline = Instant.now + Self.coordinatorPatience
         let drawn = StandbyID.random()

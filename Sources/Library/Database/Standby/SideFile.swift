@@ -38,14 +38,15 @@ package final class SideFile: Sendable {
 
     var current: StandbyRecord { record.withLock { $0 } }
 
-    /// For a single server. Throws as ``SideChange/apply(to:isPromoted:)`` does, too.
+    /// For a single server. Throws as ``SideChange/apply(to:isPromoted:timeline:)`` does, too.
     func apply(_ side: SideChange) throws(GraphError) {
-        try change { record throws(GraphError) in try side.apply(to: &record.succession, isPromoted: &record.isPromoted)
+        try change { record throws(GraphError) in
+            try side.apply(to: &record.succession, isPromoted: &record.isPromoted, timeline: &record.timeline)
         }
     }
 
     /// Returns once the change is on the disk. After a throw it may be there or not.
-    func change(_ body: (inout StandbyRecord) throws(GraphError) -> Void) throws(GraphError) {
+    package func change(_ body: (inout StandbyRecord) throws(GraphError) -> Void) throws(GraphError) {
         try record.withLock { record throws(GraphError) in
             var changed = record
             try body(&changed)

@@ -48,6 +48,7 @@ package final class StandbyDatabases: ServerDatabases {
         /// The databases are open and closed as this says, which is the catalog as of `catalogTransaction`.
         var catalog: Catalog = Catalog()
         var catalogTransaction: TransactionID = .zero
+        var catalogTimeline: Timeline = .first
     }
 
     package let directories: DatabaseDirectories
@@ -78,13 +79,14 @@ package final class StandbyDatabases: ServerDatabases {
         connections = PrimaryConnections(toPrimary: setup.dialer, toMembers: setup.membership?.dialer ?? setup.dialer)
         loop = FollowerLoop(setup, site, connections, directories, hosting)
         setup.membership?.onReply { [connections] in connections.submit($0) }
-        loop.promote = { [weak self] in self?.beginPromotion() }
+        loop.promote = { [weak self] in self?.beginPromotion(of: $0) }
         loop.publish = { [weak self] status, report, open in
             guard let self else { return }
             // Only the calling thread changes `system`.
             let current = Findings(
                 status: status, report: report, open: open, catalog: registry.catalog,
-                catalogTransaction: status.databases[.system]?.applied ?? .zero)
+                catalogTransaction: status.databases[.system]?.applied ?? .zero,
+                catalogTimeline: (try? registry.administering())?.timeline ?? .first)
             findings.withLock { $0 = current }
             catalogWaits.end(upTo: current.catalogTransaction)
             if let profile = status.primary { setup.primary.note(boltAddress: profile.boltAddress) }
@@ -181,7 +183,13 @@ package final class StandbyDatabases: ServerDatabases {
     func hasCatalog(asOf bookmark: Bookmark) -> Bool {
         let (catalog, transaction) = findings.withLock { ($0.catalog, $0.catalogTransaction) }
         let knowsAll = bookmark.createdDatabases.allSatisfy { $0 < catalog.nextID && catalog[$0]?.state != .creating }
-        return knowsAll && bookmark[.system] ?? .zero <= transaction
+        return knowsAll && bookmark[.system] ?? .zero <= transaction && !hasEarlierHistory(than: bookmark)
+    }
+
+    /// Whether `system` has come as far as the bookmark with other transactions. It is going to be copied again.
+    private func hasEarlierHistory(than bookmark: Bookmark) -> Bool {
+        guard let mark = bookmark.mark(of: .system) else { return false }
+        return findings.withLock { mark.transaction <= $0.catalogTransaction && $0.catalogTimeline < mark.timeline }
     }
 
     /// Returns once they are. Throws `.bookmarkTimeout`.
@@ -191,6 +199,7 @@ package final class StandbyDatabases: ServerDatabases {
         while true {
             let next = findings.withLock { $0.catalogTransaction.next }
             if hasCatalog(asOf: bookmark) { return }
+            if hasEarlierHistory(than: bookmark) { throw .earlierHistory }
             let hasChanged = await withCheckedContinuation { waiting in
                 catalogWaits.add(next, timeout: deadline.milliseconds(since: .now)) { waiting.resume(returning: $0) }
                 // It may have been applied a moment ago.
@@ -219,6 +228,8 @@ package final class StandbyDatabases: ServerDatabases {
     package enum Occasion: Sendable {
         /// It leaves its primary as it is.
         case detaching
+        /// It begins a ``Timeline``, and has the primary step down if that comes back.
+        case disaster
         /// See ``Succession``.
         case succeeding
         case undoing
@@ -227,9 +238,17 @@ package final class StandbyDatabases: ServerDatabases {
     /// Makes this standby a primary.
     package func promote(_ occasion: Occasion) async throws(GraphError) -> [StandbyPromotion.Reached] {
         try StandbyPromotion.requirePossible(beside: defaultDatabase, status)
-        if occasion == .succeeding { try status.requireLeaveToSucceed() }
-        try await change(occasion == .undoing ? .undo : .promote)
-        if setup.membership == nil { beginPromotion() }
+        switch occasion {
+        case .detaching: try await change(.promote)
+        case .disaster:
+            try StandbyPromotion.requireSilence(status, at: setup.membership?.options.member.id)
+            try await change(.begin(defaultDatabase.timeline.next))
+        case .succeeding:
+            try status.requireLeaveToSucceed()
+            try await change(.promote)
+        case .undoing: try await change(.undo)
+        }
+        if setup.membership == nil { beginPromotion(of: nil) }
         return try await promotion.outcome()
     }
 
@@ -240,6 +259,12 @@ package final class StandbyDatabases: ServerDatabases {
         hosting.note(.warning, "this standby has given way to its successor, which may take writes from now on")
     }
 
+    /// For a former primary in an unfinished switch, whose successor has been promoted after a disaster.
+    package func giveUpUndoing() async throws(GraphError) {
+        guard let succession = status.succession, !succession.isGiven else { return }
+        try await change(.give(to: succession.successor))
+    }
+
     private func change(_ side: SideChange) async throws(GraphError) {
         guard setup.membership == nil else { return try await send(.group(.side(side))) }
         try await onOwnThread { [record = setup.record] in Result { () throws(GraphError) in try record.apply(side) } }
@@ -247,9 +272,11 @@ package final class StandbyDatabases: ServerDatabases {
     }
 
     /// The record on the disk decides: after a crash before it the server starts as a standby, and after it as a primary.
-    private func beginPromotion() {
+    ///
+    /// - Parameter timeline: as the register of a cluster has it. A single server has its record already.
+    private func beginPromotion(of timeline: Timeline?) {
         promotion.begin(note: hosting.note, then: setup.onPromotion) { [self] () throws(GraphError) in
-            if !setup.record.current.isPromoted { try setup.record.apply(.promote) }
+            if !setup.record.current.isPromoted { try setup.record.apply(timeline.map(SideChange.begin) ?? .promote) }
             stopFollowing(forGood: true)
             return registry.all.map { StandbyPromotion.Reached($0, status.databases[$0.id]) }
         }

@@ -1,6 +1,6 @@
 internal import FileSystem
 package import GraphModel
-internal import Standby
+package import Standby
 package import Storage
 internal import Synchronization
 
@@ -14,6 +14,10 @@ package final class StandbyService: Sendable {
         package let lag: Milliseconds
         /// Time since its last report.
         package let silence: Milliseconds
+    }
+
+    private struct SupersessionHandler {
+        let take: @Sendable (Supersession) -> Void
     }
 
     private struct Links {
@@ -41,6 +45,7 @@ package final class StandbyService: Sendable {
     private let saved: Mutex<(roster: StandbyRoster, at: Instant)>
     private let saving: BackgroundJob = BackgroundJob("notes of the standbys' positions")
     private let links: Mutex<Links> = Mutex(Links())
+    private let supersessionHandler: Mutex<SupersessionHandler?> = Mutex(nil)
 
     /// Reads what an earlier run has noted. Call it before the stores are opened.
     package init(
@@ -79,6 +84,16 @@ package final class StandbyService: Sendable {
         save()
     }
 
+    /// - Parameter take: must not block.
+    package func onSupersession(_ take: @escaping @Sendable (Supersession) -> Void) {
+        supersessionHandler.withLock { $0 = SupersessionHandler(take: take) }
+    }
+
+    /// Those that still follow are known again with their next report.
+    package func forgetAll() {
+        for name in roster.withLock({ $0.entries.keys }) { take(.left(name: name)) }
+    }
+
     // MARK: Links
 
     /// Begins to serve a new connection. Returns what takes its frames, and nil at its end. Does not block.
@@ -108,7 +123,10 @@ package final class StandbyService: Sendable {
     }
 
     private func take(_ news: LinkSource.News) {
-        if StandbyName.isOfMember(news.name) { return takeOfMember(news) }
+        switch news {
+        case .superseded(let supersession): return supersessionHandler.withLock { $0 }?.take(supersession) ?? ()
+        case .left(let name), .report(let name, _, _): if StandbyName.isOfMember(name) { return takeOfMember(news) }
+        }
         let (before, after) = roster.withLock { roster in
             let before = Set(roster.entries.keys)
             roster.note(news, wallClock: wallClockMilliseconds())
@@ -188,13 +206,5 @@ package final class StandbyService: Sendable {
         guard roster.withLock({ $0.entries[name] != nil }) else { return false }
         await onOwnThread { [self] in take(.left(name: name)) }
         return true
-    }
-}
-
-extension LinkSource.News {
-    fileprivate var name: String {
-        switch self {
-        case .left(let name), .report(let name, _, _): name
-        }
     }
 }

@@ -45,7 +45,7 @@ extension BoltConnection {
         var statement = Statement(query.text, parameters: query.parameters)
         statement.memory = query.memory
         if query.transaction.isReadOnly { statement.refusalToWrite = .writeInReadMode }
-        statement.request.bookmark = settings.bookmark[database.id]
+        statement.request.wait(for: settings.bookmark, in: database.id)
         statement.request.isolation = settings.isolation
         statement.request.timeout = query.transaction.timeout
         statement.request.origin = origin(of: query.transaction)
@@ -91,7 +91,7 @@ extension BoltConnection {
         guard !isClosing, settings.follow(statement.text, statement.parameters) else { throw error }
         var statement = statement
         statement.control = nil
-        statement.request.bookmark = settings.bookmark[database.id]
+        statement.request.wait(for: settings.bookmark, in: database.id)
         return try await database.query(statement, makeEncoder)
     }
 

@@ -67,7 +67,7 @@ extension BoltConnection {
 
     private var awaitedBookmark: Database.RequestOptions {
         var options = Database.RequestOptions()
-        options.bookmark = settings.bookmark[database.id]
+        options.wait(for: settings.bookmark, in: database.id)
         return options
     }
 

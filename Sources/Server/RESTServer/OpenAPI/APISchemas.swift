@@ -232,7 +232,7 @@ enum APISchemas {
         ),
         (
             "Promotion",
-            #"{"type": "object", "minProperties": 1, "maxProperties": 1, "additionalProperties": false, "properties": {"detach": {"const": true}, "switch": {"const": true}, "undo": {"const": true}}}"#
+            #"{"type": "object", "minProperties": 1, "maxProperties": 1, "additionalProperties": false, "properties": {"disaster": {"const": true}, "detach": {"const": true}, "switch": {"const": true}, "undo": {"const": true}}}"#
         ),
         (
             "StepDown",

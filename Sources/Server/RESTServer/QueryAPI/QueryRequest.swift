@@ -30,7 +30,7 @@ struct QueryRequest {
             case ("includeCounters", .boolean(let flag)): includesCounters = flag
             case ("bookmarks", .list(let list)):
                 bookmark = try Bookmark(latestOf: list.elements)
-                options.bookmark = [options.bookmark, bookmark[database.id]].compactMap(\.self).max()
+                options.alsoWait(for: bookmark, in: database.id)
             case ("accessMode", _) where ["READ", "WRITE"].contains(value.scalarText.uppercased()):
                 isReadOnly = value.scalarText.uppercased() == "READ"
             case ("maxExecutionTime", .integer(let seconds)) where seconds >= 0:

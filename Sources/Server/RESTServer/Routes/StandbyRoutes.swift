@@ -111,17 +111,17 @@ struct StandbyRoutes: Sendable {
         return id
     }
 
-    /// One of `detach`, `switch` and `undo`, as true.
+    /// One of `disaster`, `detach`, `switch` and `undo`, as true.
     private func promote(_ call: Call) async throws(GraphError) -> Answer {
         let occasions: [String: StandbyDatabases.Occasion] = [
-            "detach": .detaching, "switch": .succeeding, "undo": .undoing,
+            "disaster": .disaster, "detach": .detaching, "switch": .succeeding, "undo": .undoing,
         ]
         let entries = try await call.parsedMap().entries
         guard entries.count == 1, case .boolean(true) = entries[0].value, let occasion = occasions[entries[0].key]
         else {
             throw GraphError(
                 .invalidRequest,
-                #"send {"detach": true} to leave the primary as it is, also taking writes. "switch" and "undo" are steps of a planned switch"#
+                #"send {"disaster": true} if the primary is lost, or {"detach": true} to leave the primary as it is, also taking writes. "switch" and "undo" are steps of a planned switch"#
             )
         }
         let databases = try await standby().promote(occasion)

@@ -83,7 +83,7 @@ struct TransactionRoutes: Sendable {
             case .named:
                 path = "/db/\(call.parameters[0])/tx"
                 let headers = try LaterHeaders(call.head)
-                options.bookmark = [options.bookmark, headers.bookmark[database.id]].compactMap { $0 }.max()
+                options.alsoWait(for: headers.bookmark, in: database.id)
                 later = headers
             }
             let directed = DirectedRequest(to: database, named: name, options, later?.bookmark ?? Bookmark())

@@ -36,7 +36,7 @@ struct DirectedRequest {
     private mutating func move(to destination: Database) {
         guard destination !== database else { return }
         database = destination
-        options.bookmark = brought[destination.id]
+        options.wait(for: brought, in: destination.id)
         tellStatements(destination.name)
     }
 

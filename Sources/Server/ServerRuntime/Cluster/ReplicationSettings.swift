@@ -1,7 +1,9 @@
 internal import Coordination
+internal import Database
 internal import FileSystem
 internal import GraphModel
 internal import Replication
+internal import Standby
 internal import Storage
 
 extension ReplicationOptions {
@@ -21,6 +23,7 @@ extension ReplicationOptions {
         foundsWithDatabases = true
         let layout = InstallationLayout(location: configuration.path(Settings.location))
         storeThatAllowsDatabases = layout.storeThatAllowsDatabases(inCluster: true, POSIXFileSystem())
+        epochBeforeFounding = try SideFile.read(beside: layout.location)?.timeline?.baseEpoch ?? .zero
         mayFound = configuration.value(Settings.mayFound) && !configuration.awaitsRestore
         waitsForFounders = configuration.value(Settings.waitsForFounders)
         heartbeatInterval = configuration.value(Settings.heartbeatInterval)

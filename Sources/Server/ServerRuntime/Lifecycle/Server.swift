@@ -142,7 +142,8 @@ public final class Server: Sendable {
         options.routes = embedding.routes
         options.standbys = standbys
         let stepDown = StepDown(
-            database, in: assembly.cluster?.group, restart: embedding.restart, configuration, logger)
+            database, in: assembly.cluster?.group, standbys, restart: embedding.restart, configuration, logger)
+        stepDown.watchFormerPrimary(ownAddress: assembly.backupAddress)
         options.stepDown = { request throws(GraphError) in try await stepDown.carryOut(request) }
         let http = RESTService(
             database, options: options,

@@ -25,7 +25,7 @@ extension DatabaseFactories {
         let primary = PrimaryReference(addresses)
         if addresses != configuration.configuredPrimary {
             logger.warning(
-                "this server has stepped down in a switch: set \(Settings.standbyOf.name)=\(addresses.joined(separator: ",")), so that it stays a standby if it loses its files"
+                "this server has stepped down: set \(Settings.standbyOf.name)=\(addresses.joined(separator: ",")), so that it stays a standby if it loses its files"
             )
         }
         if record.succession != nil {
@@ -77,8 +77,8 @@ extension DatabaseFactories {
     /// For a server that is no standby, before it opens its stores.
     static func completePromotion(_ configuration: Configuration, _ logger: Logger) throws(GraphError) {
         let location = configuration.path(Settings.location)
-        guard try SideFile.read(beside: location)?.isPromoted == true else { return }
-        if configuration.value(Settings.standbyOf) != nil {
+        guard let record = try SideFile.read(beside: location), record.isPromoted else { return }
+        if configuration.value(Settings.standbyOf) != nil, record.timeline == nil || record.isFormerPrimaryFenced {
             logger.warning("\(Settings.standbyOf.name) has no effect, because this server was promoted: remove it")
         }
         let remains = DelayRemains(beside: location, try configuration.storeFileSystem(), Store.Options(configuration))
@@ -86,6 +86,13 @@ extension DatabaseFactories {
             logger.warning($0)
         }
         try remains.settle()
+        guard let timeline = record.timeline, !record.isTimelineBegun, configuration.value(Settings.mode) == .single
+        else {
+            return
+        }
+        try TimelineStart(beside: location, try configuration.storeFileSystem(), Store.Options(configuration)).begin(
+            timeline)
+        try SideFile(record, beside: location).change { $0.isTimelineBegun = true }
     }
 }
 
@@ -104,7 +111,7 @@ extension Configuration {
             guard standing != nil else { return nil }
             throw GraphError(
                 .configuration,
-                "\(key) is missing, and \(layout.location) is a standby's. Set it again, also if the primary is gone. To make this server a primary, then run: martlet cluster promote --detach"
+                "\(key) is missing, and \(layout.location) is a standby's. Set it again, also if the primary is gone. To make this server a primary, then run: martlet cluster promote"
             )
         }
         try requireSettingsOfStandby()

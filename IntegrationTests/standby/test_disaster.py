@@ -1,0 +1,168 @@
+"""After a disaster the standby begins a new history, and the former primary gives up its own when they meet."""
+
+import copy
+import signal
+from pathlib import Path
+
+import neo4j
+import pytest
+from conftest import Client, Refused, command, status
+from harness import Instance, Members, until
+from harness.standbys import StandbyMembers
+from test_switch import PLAIN, restart, servers, standby_of, switch, until_well
+
+
+def promote(side):
+    """Until the links have ended, the primary may still answer."""
+    return until("it is promoted", lambda: command("cluster", "promote", server=servers(side)[0], code=None))
+
+
+def count_in(store):
+    words = ["shell", "--readonly", "--format", "csv", "--path", store, "MATCH (n:Item) RETURN count(n)"]
+    return int(command(*words).split()[-1])
+
+
+def counts_set_aside(side):
+    """The nodes of each store that has been replaced by a copy."""
+    stores = [path for server in servers(side) for path in Path(server.store).parent.rglob("*.before-copy-*")]
+    return {count_in(store) for store in stores if store.is_dir()}
+
+
+def awaits_former_primary(server):
+    return "former primary has not stepped down" in command("cluster", "status", server=server)
+
+
+@pytest.mark.parametrize(
+    "kinds",
+    [(Instance, Instance), (Members, Members), (Members, Instance), (Instance, Members)],
+    ids=["servers", "clusters", "to a server", "to a cluster"],
+)
+def test_a_primary_that_was_cut_off_steps_down_and_keeps_what_only_it_had(start, client, kinds):
+    near = start(kinds[0], PLAIN)
+    old = servers(near)[0]
+    for name in ["sales", "quiet"]:
+        client.run(old, f"CREATE DATABASE {name}", "system")
+    client.add(old, 1)
+    client.add(old, 2, "sales")
+    client.add(old, 7, "quiet")
+    far = start(StandbyMembers if kinds[1] is Members else Instance, of=near)
+    new = servers(far)[0]
+    until_well(far)
+    assert [client.count(new, name) for name in ["neo4j", "sales", "quiet"]] == [1, 2, 7]
+    assert "its primary answers" in command("cluster", "promote", server=new, code=1)
+
+    far.cut()
+    unlucky = copy.deepcopy(client)
+    unlucky.add(old, 10)
+    for _ in range(20):
+        unlucky.add(old, 1, "sales")
+    assert "Keep clients from the former one" in promote(far)
+
+    # The number of the lost transaction is given again in one database, and is not reached in the other.
+    for _ in range(5):
+        client.add(new, 100)
+    client.add(new, 100, "sales")
+    restart(*servers(far))
+    assert client.count(new, "quiet") == 7
+    for name in ["neo4j", "sales"]:
+        with pytest.raises(Refused, match="InvalidBookmark.*was lost"):
+            unlucky.count(new, name)
+    assert awaits_former_primary(new)
+    # Until they meet, the former primary takes writes, and so reaches the numbers of the new history.
+    for _ in range(10):
+        Client().run(old, "CREATE (:Other)")
+    with pytest.raises(Refused, match="history of before"):
+        client.once(old, "RETURN 1")
+
+    far.heal()
+    until("the former primary is a standby", lambda: all(map(standby_of, servers(near))))
+    with pytest.raises(Refused, match="standby"):
+        Client().add(old)
+    assert "cannot be undone" in switch(near, far, "--undo", code=1)
+    until_well(near)
+    for server in servers(near):
+        assert [client.count(server, name) for name in ["neo4j", "sales", "quiet"]] == [501, 102, 7]
+    assert counts_set_aside(near) == {11, 22}
+
+    assert status(old)["standbys"] == []
+    until("the warning has ended", lambda: not awaits_former_primary(new))
+    until_well(far)
+    assert "is the primary now" in switch(far, near)
+    client.add(old, 1, "sales")
+    restart(*servers(far))
+    assert client.count(new, "sales") == 103
+    client.add(old, 1, "sales")
+
+
+def test_a_driver_is_told_of_a_lost_bookmark(start, client):
+    near = start(settings=PLAIN)
+    far = start(of=near)
+
+    def write(server, bookmarks=None):
+        driver = neo4j.GraphDatabase.driver(f"bolt://127.0.0.1:{server.bolt}", telemetry_disabled=True)
+        with driver, driver.session(bookmarks=bookmarks) as session:
+            session.run("CREATE (:Item)").consume()
+            return session.last_bookmarks()
+
+    client.add(near)
+    kept = write(near)
+    until("it has come", lambda: Client().count(far) == 2)
+    far.cut()
+    lost = write(near)
+    near.end(signal.SIGKILL)
+    promote(far)
+    later = write(far, kept)
+    assert write(far, later).raw_values != later.raw_values
+    with pytest.raises(neo4j.exceptions.ClientError, match="was lost") as refusal:
+        write(far, lost)
+    assert refusal.value.code == "Neo.ClientError.Transaction.InvalidBookmark"
+
+    # It comes back later than the standby's own restart.
+    restart(far)
+    far.heal()
+    near.start()
+    until("it is a standby", lambda: standby_of(near))
+    until("it follows", lambda: Client().count(near) == 4)
+    assert counts_set_aside(near) == {3}
+
+
+@pytest.mark.parametrize("kind", [Instance, Members], ids=["server", "cluster"])
+def test_a_primary_that_could_not_follow_only_stops_writing(start, client, kind):
+    near = start(kind)
+    client.add(servers(near)[0])
+    far = start(of=near)
+    assert client.count(far) == 1
+    far.cut()
+    promote(far)
+    far.heal()
+    for server in servers(near):
+        until("it says why", lambda server=server: "ha.standby_plain_text=true" in server.log())
+        with pytest.raises(Refused, match="read-only"):
+            Client().once(server, "CREATE (:Item)")
+        assert not standby_of(server)
+
+
+def test_databases_that_the_standby_never_had_are_kept(start, client):
+    near = start(settings=PLAIN)
+    client.run(near, "CREATE DATABASE sales", "system")
+    far = start(of=near)
+    assert client.count(far, "sales") == 0
+    far.cut()
+    unlucky = Client()
+    for name, count in [("lost", 3), ("gone", 4)]:
+        unlucky.run(near, f"CREATE DATABASE {name}", "system")
+        unlucky.add(near, count, name)
+    promote(far)
+    # It gets the id of the first one.
+    client.run(far, "CREATE DATABASE later", "system")
+    client.add(far, 5, "later")
+    far.heal()
+    until("it is a standby", lambda: standby_of(near))
+    assert client.count(near, "later") == 5
+    near.end()
+    stores = [
+        one.parent
+        for one in Path(near.store + ".databases").glob("*[0-9]/manifest")
+        if "system" not in str(one.parent.name)
+    ]
+    assert {3, 4} <= set(map(count_in, stores))
