@@ -89,18 +89,20 @@ def test_system_begins_anew_when_its_founder_is_lost_before_any_copy(tmp_path):
     with Members(PROGRAM, str(tmp_path)) as members, ThreadPoolExecutor(1) as pool:
         members[0].connect().rows("CREATE USER ada SET PASSWORD 'adas secret'")
         founder = members[1]
-        # No copy can be made where a file is in the way.
+        # No copy can be made where a link to nowhere is in the way. A file would be discarded as the rest of an earlier copy.
         obstacles = [Path(f"{member.store}.databases/system.copy") for member in members if member is not founder]
         for obstacle in obstacles:
             obstacle.parent.mkdir()
-            obstacle.touch()
+            obstacle.symlink_to("nowhere/at/all")
         pool.submit(founder.connect().cypher, "CREATE DATABASE shop")
         until("it has founded system", lambda: "system: master of" in founder.log())
+        for member in [members[0], members[2]]:
+            until("it gets no copy", lambda member=member: "system: store copy failed" in member.log())
         founder.end(signal.SIGKILL)
         for path in Path(founder.directory).glob("graph.db*"):
             shutil.rmtree(path) if path.is_dir() else path.unlink()
         for obstacle in obstacles:
-            obstacle.unlink(missing_ok=True)
+            obstacle.unlink()
         founder.start()
 
         take_over = ["cluster", "take-over", "--yes", "--from", f"127.0.0.1:{members[0].http}"]
