@@ -25,7 +25,7 @@ LONG_OVERLOAD: str = (
 LONG_BACKUPS: str = "test_a_hundred_moments and bucket"
 LONG_STANDBYS = (
     "test_drill or test_rare or test_interrupted_switches or test_a_member_that_was_ahead or test_members_come_and_go"
-    " or (test_a_primary_that_was_cut_off and not servers and not clusters)"
+    " or test_upgrades or (test_a_primary_that_was_cut_off and not servers and not clusters)"
 )
 LONG_TRANSACTIONS: str = "test_sixteen_clients and cluster-None"
 # `soak` leaves these out of its second pass, which has another seed and limit.
