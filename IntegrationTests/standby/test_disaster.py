@@ -78,11 +78,11 @@ def test_a_primary_that_was_cut_off_steps_down_and_keeps_what_only_it_had(start,
     until("the former primary is a standby", lambda: all(map(standby_of, servers(near))))
     with pytest.raises(Refused, match="standby"):
         Client().add(old)
-    assert "cannot be undone" in switch(near, far, "--undo", code=1)
     until_well(near)
     for server in servers(near):
         assert [client.count(server, name) for name in ["neo4j", "sales", "quiet"]] == [501, 102, 7]
     assert counts_set_aside(near) == {11, 22}
+    assert "cannot be undone" in switch(near, far, "--undo", code=1)
 
     assert status(old)["standbys"] == []
     until("the warning has ended", lambda: not awaits_former_primary(new))
