@@ -1,13 +1,14 @@
 """After a disaster the standby begins a new history, and the former primary gives up its own when they meet."""
 
+import contextlib
 import copy
 import signal
 from pathlib import Path
 
 import neo4j
 import pytest
-from conftest import Client, Refused, command, status
-from harness import Instance, Members, until
+from conftest import PASSWORD, Client, Refused, command, status
+from harness import Connection, Instance, Members, basic, until
 from harness.standbys import StandbyMembers
 from test_switch import PLAIN, restart, servers, standby_of, switch, until_well
 
@@ -166,3 +167,52 @@ def test_databases_that_the_standby_never_had_are_kept(start, client):
         if "system" not in str(one.parent.name)
     ]
     assert {3, 4} <= set(map(count_in, stores))
+
+
+def test_another_standby_of_the_former_primary_takes_the_new_history(start, client):
+    near = start(settings=PLAIN)
+    far = start(of=near)
+    other = start(of=near, name="other", settings={"ha.standby_name": "other"})
+    client.add(near, 1)
+    assert client.count(far) == 1
+    far.cut()
+    unlucky = Client()
+    unlucky.add(near, 10)
+    assert unlucky.count(other) == 11
+    promote(far)
+    client.add(far, 100)
+    far.heal()
+    until("it has the new history", lambda: "its former store may have" in other.log())
+    assert client.count(other) == 101
+    assert counts_set_aside(other) == {11}
+
+
+def test_without_the_setting_nobody_is_looked_for(start, client):
+    near = start()
+    far = start(of=near)
+    client.add(near)
+    assert client.count(far) == 1
+    near.end(signal.SIGKILL)
+    promote(far)
+    assert awaits_former_primary(far)
+    far.settings.pop("ha.standby_of")
+    far.configure({})
+    restart(far)
+    assert not awaits_former_primary(far)
+
+
+def test_a_user_who_may_only_read_and_write_changes_no_side(start, client):
+    near = start(password=PASSWORD)
+    client.run(near, f"CREATE USER ann SET PASSWORD '{PASSWORD}' CHANGE NOT REQUIRED", "system")
+    client.run(near, "GRANT ROLE editor TO ann", "system")
+    client.add(near)
+    far = start(of=near)
+    assert client.count(far) == client.count(far, user="ann") == 1
+    succession = {"successor": standby_of(far)["id"], "addresses": f"127.0.0.1:{far.backup}"}
+    requests = [(near, action, succession) for action in ["check-step-down", "step-down", "give-way"]]
+    requests += [(far, "promote", {occasion: True}) for occasion in ["disaster", "detach", "switch", "undo"]]
+    for server, action, body in requests:
+        with contextlib.closing(Connection(server.http, basic("ann", PASSWORD))) as connection:
+            assert connection.ask(f"/db/manage/server/ha/{action}", body)[0] == 403, (action, body)
+    client.add(near)
+    assert client.count(far) == 2
