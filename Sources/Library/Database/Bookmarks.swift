@@ -1,5 +1,5 @@
 package import GraphModel
-internal import Standby
+package import Standby
 
 /// What a client has seen of each database. Clients get it as an opaque string, and send it back to read what they wrote.
 ///
@@ -7,9 +7,14 @@ internal import Standby
 /// and `120,7:33` for both. Drivers replace the bookmarks that they have sent by the one in the answer. So an answer
 /// carries on what the request said of other databases. A transaction of a later ``Timeline`` has its number too, as in `120@1`.
 package struct Bookmark: Sendable {
-    struct Mark: Sendable {
+    package struct Mark: Sendable {
         let transaction: TransactionID
         let timeline: Timeline
+
+        package init(transaction: TransactionID, timeline: Timeline) {
+            self.transaction = transaction
+            self.timeline = timeline
+        }
 
         var text: String {
             timeline == .first ? "\(transaction.rawValue)" : "\(transaction.rawValue)@\(timeline.rawValue)"
@@ -51,11 +56,7 @@ package struct Bookmark: Sendable {
     func mark(of database: DatabaseID) -> Mark? { database == .default ? ofDefault : ofOthers[database] }
 
     /// The bookmark for the answer to a request that brought this one, and has made or seen a transaction.
-    package func text(after transactionID: TransactionID, in database: DatabaseID) -> String {
-        text(after: Mark(transaction: transactionID, timeline: .first), in: database)
-    }
-
-    func text(after mark: Mark, in database: DatabaseID) -> String {
+    package func text(after mark: Mark, in database: DatabaseID) -> String {
         if database == .default, ofOthers.isEmpty { return mark.text }
         var seen = ofOthers
         seen[.default] = ofDefault

@@ -7,11 +7,15 @@ import Testing
         try Bookmark(latestOf: texts.map { .string($0) })
     }
 
+    private func mark(_ number: UInt64) -> Bookmark.Mark {
+        Bookmark.Mark(transaction: TransactionID(number), timeline: .first)
+    }
+
     @Test func aPlainNumberMeansTheDefaultDatabase() throws {
         let plain = try bookmark("7", "120", "9")
         #expect(plain[.default] == TransactionID(120))
         #expect(plain[DatabaseID(7)] == nil)
-        #expect(plain.text(after: TransactionID(121), in: .default) == "121")
+        #expect(plain.text(after: mark(121), in: .default) == "121")
         #expect(try bookmark().isEmpty)
     }
 
@@ -24,16 +28,16 @@ import Testing
 
     /// As a driver does that keeps only the last one.
     @Test func aBookmarkRemembersEveryDatabaseThatItHasPassed() throws {
-        var text = Bookmark().text(after: TransactionID(4), in: DatabaseID(10))
+        var text = Bookmark().text(after: mark(4), in: DatabaseID(10))
         #expect(text == "10:4")
-        text = try bookmark(text).text(after: TransactionID(120), in: .default)
-        text = try bookmark(text).text(after: TransactionID(33), in: DatabaseID(7))
-        text = try bookmark(text).text(after: TransactionID(5), in: DatabaseID(10))
+        text = try bookmark(text).text(after: mark(120), in: .default)
+        text = try bookmark(text).text(after: mark(33), in: DatabaseID(7))
+        text = try bookmark(text).text(after: mark(5), in: DatabaseID(10))
         #expect(text == "120,7:33,10:5")
     }
 
     @Test func theTimelineOfAnotherDatabaseIsCarriedOn() throws {
-        #expect(try bookmark("7:33@2", "7:5,9:1@0").text(after: TransactionID(4), in: .default) == "4,7:33@2,9:1")
+        #expect(try bookmark("7:33@2", "7:5,9:1@0").text(after: mark(4), in: .default) == "4,7:33@2,9:1")
     }
 
     @Test(arguments: [
