@@ -11,6 +11,7 @@ from clients import Bolt, QueryAPI, once, rows
 from groups import group
 from harness import PROGRAM, Instance, Members, until
 from limits import MEBIBYTE, assert_no_overflow, launcher, metric
+from workload import WORDS
 
 LIMIT = 500
 # No estimate reaches these.
@@ -120,3 +121,27 @@ def test_scattered_reads_of_a_store_beyond_the_memory_go_by_the_page(tmp_path):
             read = disk_reads(server.process) - before
     print(f"{read // MEBIBYTE} MiB from the disk")
     assert 0 < read < 100_000_000
+
+
+def test_an_index_is_built_beside_clients_that_have_nearly_all_memory(tmp_path):
+    """Its buffers double, and the last step is larger than what lies between the first refusal and the overflow file."""
+    server = Instance(PROGRAM, str(tmp_path), {"martlet.memory.budget": f"{2 * LIMIT}M"})
+    server.launcher = launcher(LIMIT)
+    with server, contextlib.ExitStack() as stack:
+        for _ in range(6):
+            rows(server, "UNWIND range(1, 100) AS i CREATE (:Doc {text: toString(i) + $text})", text=WORDS[:40_000])
+        rows(server, "CALL db.checkpoint()")
+        holders = []
+        while True:
+            holders.append(stack.enter_context(contextlib.closing(Bolt(server))))
+            holders[-1].begin("w")
+            answer = holders[-1].run("UNWIND range(1, 100) AS i CREATE ({text: i + $text})", {"text": WORDS[:40_000]})
+            if answer.error:
+                break
+        assert answer.is_refusal, answer.error
+        for holder in holders[-4:]:
+            holder.close()
+        creation = "CREATE FULLTEXT INDEX words FOR (n:Doc) ON EACH [n.text]"
+        until("it is taken", lambda: not once(Bolt, server, creation).error)
+        until("it is built", lambda: once(Bolt, server, "SHOW INDEXES YIELD state").rows == [["ONLINE"]])
+        assert_no_overflow([server])
