@@ -52,7 +52,11 @@ final class Checkpointer: Sendable {
 
     /// Returns the pause. A checkpoint that fails is tried again; the log still has everything.
     private func checkpoint(_ store: Store, _ note: (String) -> Void) -> UInt64 {
-        do throws(GraphError) { try store.checkpoint() } catch { return checkpoints.failed(error, note) }
+        // A server that stops does not wait for it.
+        do throws(GraphError) { try store.checkpoint { [checkpointChore] in checkpointChore.isStopped } } catch {
+            return checkpoints.failed(error, note)
+        }
+        if checkpointChore.isStopped { return Chore.nextRound }
         checkpoints.succeeded(note)
         // Freed overlays stay in the heap for the next ones, unless none is coming.
         if store.applied == store.checkpointed { returnFreeMemory() }

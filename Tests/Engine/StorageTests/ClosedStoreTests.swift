@@ -23,6 +23,24 @@ import Testing
         #expect(try disk.readAll("store/" + Store.manifestName) == manifest)
     }
 
+    @Test func aCheckpointThatIsCancelledForAStopLosesNothingAndLeavesNoFile() throws {
+        let disk = CrashableFileSystem()
+        let store = try Store.open("store", fileSystem: disk, options: CrashTests.options)
+        let committer = try LocalCommitter(store)
+        for _ in 0..<100 { try Self.commit(committer) }
+        func segmentNames() throws -> [String] { try disk.list("store").filter { $0.hasSuffix(".seg") } }
+        let before = try segmentNames()
+        let checkpointed = store.checkpointed
+        try store.checkpoint { (try? segmentNames()) != before }
+        #expect(try segmentNames().count == before.count + 1)
+        #expect(store.checkpointed == checkpointed)
+        store.close()
+        let again = try Store.open("store", fileSystem: disk, options: CrashTests.options)
+        defer { again.close() }
+        #expect(again.applied == store.applied)
+        #expect(try segmentNames() == before)
+    }
+
     @Test func theDirectoryOpensAgainWhileSomethingStillRefersToTheClosedStore() throws {
         let disk = CrashableFileSystem()
         let first = try Store.open("store", fileSystem: disk, options: CrashTests.options)

@@ -39,11 +39,20 @@ extension Store {
     @discardableResult
     public func checkpoint() throws(GraphError) -> TransactionID { try checkpoint(installing: nil) }
 
+    /// The same, but gives up before the next slice of a file once `isCancelled` says so. The store is then as after a checkpoint
+    /// that has failed: the log has everything, and the next opening removes the files that were written.
+    package func checkpoint(isCancelled: @escaping () -> Bool) throws(GraphError) {
+        do throws(GraphError) { try checkpoint(installing: nil, isCancelled: isCancelled) } catch {
+            if !isCancelled() { throw error }
+        }
+    }
+
     /// Makes a checkpoint that also puts a newly populated index into the base.
     @discardableResult
-    func checkpoint(installing populated: PopulatedIndex?, search built: BuiltSearchFiles? = nil) throws(GraphError)
-        -> TransactionID
-    {
+    func checkpoint(
+        installing populated: PopulatedIndex?, search built: BuiltSearchFiles? = nil,
+        isCancelled: @escaping () -> Bool = { false }
+    ) throws(GraphError) -> TransactionID {
         try checkpointing.withLock { isClosed throws(GraphError) in
             if isClosed { return checkpointed.transactionID }
             try damage.requireNone()
@@ -57,7 +66,7 @@ extension Store {
             let manifest: Manifest
             do throws(GraphError) {
                 try search.write(frozen, installing: built, to: self)
-                manifest = try prepareManifest(frozen, requests, populated, search)
+                manifest = try prepareManifest(frozen, requests, populated, search, isCancelled)
             } catch {
                 for file in search.newFiles { file.markObsolete(in: ownership) }
                 throw error
@@ -115,10 +124,10 @@ extension Store {
     /// Writes the segments, and the manifest beside the one that is in force.
     private func prepareManifest(
         _ frozen: AppliedState, _ requests: [RequestLedger.Entry], _ populated: PopulatedIndex?,
-        _ search: SearchCheckpoint
+        _ search: SearchCheckpoint, _ isCancelled: @escaping () -> Bool
     ) throws(GraphError) -> Manifest {
         do throws(FileError) {
-            var manifest = try writeSegments(frozen, requests, installing: populated)
+            var manifest = try writeSegments(frozen, requests, installing: populated, isCancelled)
             manifest.indexRuns = (manifest.indexRuns + search.references).sorted { $0.rule < $1.rule }
             // Damaged segments read as empty. Merged now, the missing data would be lost for good.
             if let error = damage.error {
@@ -140,7 +149,8 @@ extension Store {
     }
 
     private func writeSegments(
-        _ frozen: AppliedState, _ requests: [RequestLedger.Entry], installing populated: PopulatedIndex?
+        _ frozen: AppliedState, _ requests: [RequestLedger.Entry], installing populated: PopulatedIndex?,
+        _ isCancelled: @escaping () -> Bool
     ) throws(FileError) -> Manifest {
         var manifest = frozen.view.base.manifest
         manifest.generation += uncertainManifests.load(ordering: .relaxed)
@@ -151,12 +161,13 @@ extension Store {
             allowsFormat3: manifest.hasFormat3 || allowsFormat3 && gainsFromFormat3, space: space)
         manifest.nodeSegments = try writeRanges(
             NodeMerge.self, frozen.view.changedIDs(ofNodes: true), base.nodeSegments, bits: manifest.nodeRangeBits,
-            manifest.generation, context)
+            manifest.generation, context, isCancelled)
         manifest.relationshipSegments = try writeRanges(
             RelationshipMerge.self, frozen.view.changedIDs(ofNodes: false), base.relationshipSegments,
-            bits: manifest.relationshipRangeBits, manifest.generation, context)
+            bits: manifest.relationshipRangeBits, manifest.generation, context, isCancelled)
         manifest.noteFormats(hasVectors: frozen.view.layers.contains(where: \.hasVectors))
-        manifest.indexRuns = try writeIndexRuns(frozen, installing: populated, generation: manifest.generation)
+        manifest.indexRuns = try writeIndexRuns(
+            frozen, installing: populated, generation: manifest.generation, isCancelled)
         manifest.schema = frozen.view.schema.schema
         manifest.generation += 1
         manifest.position = frozen.position
@@ -174,7 +185,7 @@ extension Store {
     /// - Parameter changed: ascending.
     private func writeRanges<Merge: RangeMerge>(
         _ merge: Merge.Type, _ changed: [UInt64], _ segments: [Merge.Stored?], bits: UInt8, _ generation: UInt64,
-        _ context: MergeContext
+        _ context: MergeContext, _ isCancelled: @escaping () -> Bool
     ) throws(FileError) -> [Manifest.SegmentReference] {
         var references: [Manifest.SegmentReference] = []
         var rest = changed[...]
@@ -187,7 +198,9 @@ extension Store {
                 ? (old?.files ?? [], nil)
                 : try Merge.nextFile(ids, firstID: range << bits, to: old, for: target, context)
             references += kept.map { .init(range: range, name: $0.name, byteCount: UInt64($0.byteCount)) }
-            if let next { references.append(try target.write(next, syncByteCount: Self.checkpointSliceByteCount)) }
+            guard let next else { continue }
+            references.append(
+                try target.write(next, syncByteCount: Self.checkpointSliceByteCount, isCancelled: isCancelled))
         }
         return references
     }

@@ -13,7 +13,8 @@ extension Store {
     /// Merges the changes of each index into its chunks, and writes the chunks that changed. Returns the chunks of all
     /// indexes for the manifest.
     func writeIndexRuns(
-        _ frozen: AppliedState, installing populated: PopulatedIndex?, generation: UInt64
+        _ frozen: AppliedState, installing populated: PopulatedIndex?, generation: UInt64,
+        _ isCancelled: @escaping () -> Bool
     ) throws(FileError) -> [Manifest.IndexRunReference] {
         let manifest = frozen.view.base.manifest
         let oldChunks = Dictionary(uniqueKeysWithValues: manifest.indexRuns.map { ($0.rule, $0.chunks) })
@@ -24,12 +25,14 @@ extension Store {
             guard let run = isNew ? populated?.run : index.run else { continue }
             let old = isNew ? populated?.chunks : oldChunks[id]
             var writer = IndexChunkWriter(self, id, frozen.position.transactionID, name: "\(generation)")
+            writer.isCancelled = isCancelled
             let chunks = try merge(run, old ?? [], index, frozen.position.transactionID, &writer)
             result.append(.init(rule: id, chunks: chunks))
         }
         for index in frozen.view.schema.manualIndexes {
             let old = oldChunks[index.id]
             var writer = IndexChunkWriter(self, index.id, frozen.position.transactionID, name: "\(generation)")
+            writer.isCancelled = isCancelled
             let chunks = try merge(index.run, old ?? [], index, frozen.position.transactionID, &writer)
             result.append(.init(rule: index.id, chunks: chunks))
         }
@@ -136,6 +139,8 @@ struct LayerChanges {
 
 /// Writes entries to chunk files of about equal size. The entries must come in ascending order.
 struct IndexChunkWriter {
+    /// See ``SlicedWriter``.
+    var isCancelled: () -> Bool = { false }
     private let store: Store
     private let rule: SchemaRuleID
     private let transactionID: TransactionID
@@ -173,7 +178,8 @@ struct IndexChunkWriter {
         let name = "index.\(rule.rawValue).\(number).\(self.name).seg"
         number += 1
         try chunk.write(
-            to: store.directory + "/" + name, store.fileSystem, syncByteCount: Store.checkpointSliceByteCount)
+            to: store.directory + "/" + name, store.fileSystem, syncByteCount: Store.checkpointSliceByteCount,
+            isCancelled: isCancelled)
         written.append((name, UInt64(chunk.byteCount)))
         limit = target
     }

@@ -97,8 +97,11 @@ struct SegmentAssembler {
 
     /// Writes and syncs the file. Its name is durable once the directory is synced.
     ///
-    /// - Parameter syncByteCount: see ``SlicedWriter``.
-    func write(to path: String, _ fileSystem: any FileSystem, syncByteCount: Int? = nil) throws(FileError) {
+    /// ``SlicedWriter`` explains the last two parameters.
+    func write(
+        to path: String, _ fileSystem: any FileSystem, syncByteCount: Int? = nil,
+        isCancelled: @escaping () -> Bool = { false }
+    ) throws(FileError) {
         let checksums = sections.map { section -> UInt32 in
             if case .bytes(let bytes) = section.content { CRC32C.checksum(bytes) } else { 0 }
         }
@@ -109,7 +112,7 @@ struct SegmentAssembler {
         header.patch(crc, at: SegmentFile.checksumOffset)
         let file = try fileSystem.open(path, .createEmpty)
         defer { file.close() }
-        var writer = SlicedWriter(file, syncByteCount: syncByteCount)
+        var writer = SlicedWriter(file, syncByteCount: syncByteCount, isCancelled: isCancelled)
         try writer.append(header.bytes)
         try forEachPieceOfTable(checksums) { piece throws(FileError) in try writer.append(piece) }
         for section in sections {

@@ -19,9 +19,12 @@ struct SegmentTarget: Sendable {
     /// If a crash leaves its name, the next opening of the store takes it for an unused segment and removes it.
     func makeSpillFile() -> SpillFile { SpillFile("\(directory)/spill.\(name)", fileSystem, keepsName: false) }
 
-    /// - Parameter syncByteCount: see ``SlicedWriter``.
-    func write(_ segment: SegmentAssembler, syncByteCount: Int? = nil) throws(FileError) -> Manifest.SegmentReference {
-        try segment.write(to: "\(directory)/\(name)", fileSystem, syncByteCount: syncByteCount)
+    /// ``SlicedWriter`` explains the last two parameters.
+    func write(_ segment: SegmentAssembler, syncByteCount: Int? = nil, isCancelled: @escaping () -> Bool = { false })
+        throws(FileError) -> Manifest.SegmentReference
+    {
+        try segment.write(
+            to: "\(directory)/\(name)", fileSystem, syncByteCount: syncByteCount, isCancelled: isCancelled)
         return .init(range: range, name: name, byteCount: UInt64(segment.byteCount), isFormat3: segment.needsFormat3)
     }
 }

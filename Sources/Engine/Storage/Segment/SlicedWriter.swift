@@ -8,13 +8,17 @@ struct SlicedWriter {
     private let file: any File
     private let sliceByteCount: Int
     private let syncsEachSlice: Bool
+    private let isCancelled: () -> Bool
     private var slice: [UInt8] = []
     private var writtenByteCount = 0
 
-    /// - Parameter syncByteCount: syncs after each slice of this many bytes. A disk that gets much data at once makes the
-    ///   next sync of the log wait for all of it.
-    init(_ file: any File, syncByteCount: Int?) {
+    /// - Parameters:
+    ///   - syncByteCount: syncs after each slice of this many bytes. A disk that gets much data at once makes the next sync of
+    ///     the log wait for all of it.
+    ///   - isCancelled: is asked before each slice, which then fails.
+    init(_ file: any File, syncByteCount: Int?, isCancelled: @escaping () -> Bool) {
         self.file = file
+        self.isCancelled = isCancelled
         sliceByteCount = syncByteCount ?? Self.bufferByteCount
         syncsEachSlice = syncByteCount != nil
     }
@@ -41,6 +45,7 @@ struct SlicedWriter {
     mutating func finish() throws(FileError) { try writeSlice(syncing: true) }
 
     private mutating func writeSlice(syncing: Bool) throws(FileError) {
+        if isCancelled() { throw FileError(.other, operation: "write", path: file.path, detail: "cancelled") }
         try file.write(slice, at: UInt64(writtenByteCount))
         if syncing { try file.sync() }
         writtenByteCount += slice.count
