@@ -30,6 +30,18 @@ package struct InstallationLayout: Sendable {
     /// The name within ``directory``.
     package static func name(of id: DatabaseID) -> String { id == .system ? DatabaseName.system : String(id.rawValue) }
 
+    /// `system`, the default database, and each created one that has any file, whether or not the catalog knows it.
+    package func databasesWithFiles(_ fileSystem: any FileSystem) throws(GraphError) -> [DatabaseID] {
+        let names = fileSystem.exists(directory) ? try translatingErrors(of: fileSystem.list(directory)) : []
+        let numbers = names.compactMap { UInt32($0.prefix { $0 != "." }) }
+        let created = Set(numbers.map { DatabaseID(UInt64($0)) }).filter { $0 >= .firstCreated }
+        return [.default, .system] + created.sorted()
+    }
+
+    package func databasesWithStores(_ fileSystem: any FileSystem) throws(GraphError) -> [DatabaseID] {
+        try databasesWithFiles(fileSystem).filter { Store.exists(path(of: $0), fileSystem: fileSystem) }
+    }
+
     // MARK: Whether CREATE DATABASE is allowed without a setting
 
     /// Has the id of a store that has begun with the commands allowed. So it does not count for another store in its place.

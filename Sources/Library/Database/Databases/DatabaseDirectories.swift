@@ -34,9 +34,7 @@ package struct DatabaseDirectories: Sendable {
 
     /// Those of created databases that have a directory, whether or not the catalog knows them.
     func presentIDs() throws(GraphError) -> [DatabaseID] {
-        guard fileSystem.exists(layout.directory) else { return [] }
-        let names = try translatingErrors(of: fileSystem.list(layout.directory))
-        return names.compactMap { UInt32($0) }.map { DatabaseID(UInt64($0)) }.filter { $0 >= .firstCreated }.sorted()
+        try layout.databasesWithFiles(fileSystem).filter { $0 >= .firstCreated && fileSystem.exists(path(of: $0)) }
     }
 
     /// Throws `.storageIO` where there is no store: an empty one must not take the place of one that is lost.

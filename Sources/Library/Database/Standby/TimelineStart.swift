@@ -16,7 +16,7 @@ package struct TimelineStart {
 
     /// Appends an empty entry to each log that has none of that timeline.
     package func begin(_ timeline: Timeline) throws(GraphError) {
-        for id in [.default, .system] + (try directories.presentIDs()) where directories.holdsStore(id) {
+        for id in try directories.layout.databasesWithStores(directories.fileSystem) {
             do throws(GraphError) { try begin(timeline, in: id) } catch
                 where id >= .firstCreated && error.code == .corrupt
             {
