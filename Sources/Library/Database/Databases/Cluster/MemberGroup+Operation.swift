@@ -99,15 +99,10 @@ extension MemberGroup {
     }
 
     private func goesByMode(isReadOnly: Bool) -> Bool {
-        let presences = presences
-        guard presences[home.id] != nil, presences.values.allSatisfy({ $0.isReadOnly == isReadOnly }) else {
-            return false
-        }
-        guard isReadOnly else { return true }
-        let hasOrders = presences.values.contains { $0.reports.values.contains(where: \.hasOrders) }
-        let hasUnheardMaster = all.values.contains { $0.current.master.map { presences[$0] == nil } ?? false }
-        let mayHaveUnheardMaster = hasAllocations && memberWithOldCatalog != nil
-        return !hasOrders && !hasUnheardMaster && !mayHaveUnheardMaster
+        var confirmation = ReadOnlyConfirmation(at: home.id, presences)
+        confirmation.masters = all.values.compactMap(\.current.master)
+        confirmation.mayHaveUnknownMaster = hasAllocations && memberWithOldCatalog != nil
+        return confirmation.confirms(isReadOnly: isReadOnly)
     }
 }
 
