@@ -18,6 +18,8 @@ public struct RaftCore: Sendable {
         public var electionTimeout: Milliseconds = 400
         /// The member in whose process this coordinator runs. A new cluster is not founded before that has announced itself.
         package var host: MemberID?
+        /// Whether all coordinators of the group start at about this moment. Then none waits long for a leader at first.
+        package var startsWithOthers = false
         /// Lets tests break a rule: a coordinator without a state file counts at once.
         package var countsWithoutState = false
         /// Another one: it votes and acknowledges before its disk has that.
@@ -91,6 +93,7 @@ public struct RaftCore: Sendable {
     var role = Role.follower
     package internal(set) var leaderAddress: String?
     var electionAt: Instant
+    private let startedAt: Instant
     var heardLeaderAt: Instant?
     /// The latest nonce of each coordinator that has said that it does not count.
     var newcomers: [String: UInt64] = [:]
@@ -118,7 +121,8 @@ public struct RaftCore: Sendable {
         disk = Disk(durable: hardState, wanted: hardState)
         electionAt = now
         introducesAt = now
-        postponeElection(now)
+        startedAt = now
+        postponeElection(now, timeout: preVoteTimeout(now))
     }
 
     /// The last value known to be committed.
@@ -145,6 +149,13 @@ public struct RaftCore: Sendable {
     mutating func postponeElection(_ now: Instant, timeout: Milliseconds? = nil) {
         let timeout = (timeout ?? options.electionTimeout).rawValue
         electionAt = now + Milliseconds(timeout + generator.next() % (timeout + 1))
+    }
+
+    /// An early pre-vote does no harm: whoever hears a leader refuses it.
+    private func preVoteTimeout(_ now: Instant) -> Milliseconds {
+        let haste: UInt64 = 10
+        let isEarly = options.startsWithOthers && heardLeaderAt == nil && now < startedAt + options.electionTimeout * 2
+        return isEarly ? options.electionTimeout / haste : options.electionTimeout
     }
 
     public mutating func step(_ event: Event, now: Instant, into actions: inout [Action]) {
@@ -178,7 +189,7 @@ public struct RaftCore: Sendable {
             if !hasMajority(leader, where: { isRecent($0, now) }) { return becomeFollower(now, leader: nil, &actions) }
             if now >= leader.nextHeartbeatAt { broadcast(now, &actions) }
         } else if now >= electionAt {
-            postponeElection(now)
+            postponeElection(now, timeout: preVoteTimeout(now))
             leaderAddress = nil
             guard !disk.isBusy, voters.contains(address), group.abstainsUntil.map({ now >= $0 }) ?? true else { return }
             role = .preCandidate(granted: [address])

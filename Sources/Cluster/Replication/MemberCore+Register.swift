@@ -228,8 +228,8 @@ extension MemberCore {
 
     private func foundsCluster(_ register: ClusterRegister, after waited: Milliseconds) -> Bool {
         guard hasHeardAllHosts(in: register), let founder = ClusterFounding.founder(in: register) else { return false }
-        let delay = founder.storeID == .none ? options.foundingDelay : options.foundingDelay / 3
-        return founder.id == id && waited >= delay
+        guard founder.storeID != .none else { return founder.id == id && waited >= options.foundingDelay }
+        return founder.id == id && (options.areFoundersNamed || waited >= options.foundingDelay / 3)
     }
 
     /// The members without which the cluster is not founded.

@@ -1,5 +1,6 @@
 public import Coordination
 public import GraphModel
+internal import Storage
 
 /// How a member takes part in its cluster.
 public struct ReplicationOptions: Sendable {
@@ -37,6 +38,8 @@ public struct ReplicationOptions: Sendable {
     public var comparisonTimeout: Milliseconds = 3_600_000
     /// A member without data lets others with data come first for so long before it founds a cluster.
     public var foundingDelay: Milliseconds = 2000
+    /// Whether the register names all members that may have data, as after a promotion. Then no delay is needed for others.
+    package var areFoundersNamed: Bool = false
     /// Whether this member founds a cluster when that falls to it. Otherwise none is founded.
     public var mayFound = true
     /// If not, this member has the cluster founded without the missing ones after ``foundingDelay``, as a take-over does.
@@ -76,6 +79,19 @@ public struct ReplicationOptions: Sendable {
 
     /// One heartbeat without work is enough: to wake a database costs less than its next few heartbeats.
     package var usualRestDelay: Milliseconds { leaseTime / 5 }
+
+    /// Turns those of the default database into those of another one.
+    package mutating func serve(_ database: DatabaseID, mayBeginEmpty: Bool) {
+        self.database = database
+        self.mayBeginEmpty = mayBeginEmpty
+        member.protocolVersion = max(member.protocolVersion, LogContent.databases.protocolVersion)
+        foundsWithDatabases = false
+        storeThatAllowsDatabases = nil
+        // The setting is about founding a cluster.
+        mayFound = true
+        // Logins and the sync sets of all others depend on `system` being in touch.
+        restDelay = database == .system ? nil : usualRestDelay
+    }
 
     /// The newest version of the protocol that this member understands.
     var understoodVersion: UInt16 { foundingVersion ?? member.protocolVersion }

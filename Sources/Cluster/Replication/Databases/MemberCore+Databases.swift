@@ -37,19 +37,22 @@ extension MemberCore {
         return waited >= options.leaseTime * UInt64(betterCount)
     }
 
-    /// Whether it is within the first moments of a database that has begun without a store. Each step of founding and
-    /// joining waits for a tick, and a client waits for all of them.
+    /// Whether it is within the first moments of a database that has begun without a store, or that all others wait for after a
+    /// promotion. Each step of founding and joining waits for a tick, and a client waits for all of them.
     func isForming(_ now: Instant) -> Bool {
-        guard options.database != .default, hasBegunEmpty, now < startedAt + options.leaseTime else { return false }
+        guard now < startedAt + options.leaseTime else { return false }
+        let isFounded = register.map { $0.storeID != .none } ?? false
+        if options.areFoundersNamed, options.database < .firstCreated { return !isFounded }
+        guard options.database != .default, hasBegunEmpty else { return false }
         return register?.syncSet != electable
     }
 
     /// The time until the next heartbeat, or the next tick of a slave. A member may have hundreds of created databases
     /// awake, so these make do with four in a lease.
     func beatInterval(_ now: Instant) -> Milliseconds {
-        guard options.database != .default else { return options.heartbeatInterval }
         let haste: UInt64 = 10
         if isForming(now) { return max(1, options.heartbeatInterval / haste) }
+        guard options.database != .default else { return options.heartbeatInterval }
         return max(options.heartbeatInterval, options.leaseTime / 4)
     }
 }

@@ -54,6 +54,7 @@ public final class CoordinatorService: Sendable {
         let network = ProcessNetwork(tcp)
         var options = RaftCore.Options()
         options.host = host
+        options.startsWithOthers = configuration.hasChangedSides
         let node: CoordinatorNode
         do throws(GraphError) {
             node = try CoordinatorNode(

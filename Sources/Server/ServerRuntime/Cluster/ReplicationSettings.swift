@@ -24,6 +24,7 @@ extension ReplicationOptions {
         let layout = InstallationLayout(location: configuration.path(Settings.location))
         storeThatAllowsDatabases = layout.storeThatAllowsDatabases(inCluster: true, POSIXFileSystem())
         epochBeforeFounding = try SideFile.read(beside: layout.location)?.timeline?.baseEpoch ?? .zero
+        areFoundersNamed = configuration.hasChangedSides
         mayFound = configuration.value(Settings.mayFound) && !configuration.awaitsRestore
         waitsForFounders = configuration.value(Settings.waitsForFounders)
         heartbeatInterval = configuration.value(Settings.heartbeatInterval)

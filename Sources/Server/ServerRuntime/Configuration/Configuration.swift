@@ -31,6 +31,8 @@ public struct Configuration: Sendable {
     var memory: MemoryBudget?
     /// What that server keeps for its standbys.
     var logHolds: LogHolds?
+    /// Whether that server starts again after a promotion or a step-down, as the other members do just now.
+    var hasChangedSides: Bool = false
     private(set) var initialPassword: Neo4jEnvironment.InitialPassword?
     private var isReadingTuning = false
     /// While `coord.cfg` is read.

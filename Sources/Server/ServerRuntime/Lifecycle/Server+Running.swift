@@ -42,9 +42,8 @@ extension Server {
         logger.info("Martlet \(martletBuild)")
         var embedding = Embedding()
         embedding.restart = { sender.yield(.sideChanged) }
-        var isFirst = true
-        while try await run(embedding, events, sender, manager, openFileLimit: openFileLimit, isFirst: isFirst) {
-            isFirst = false
+        while try await run(embedding, events, sender, manager, openFileLimit: openFileLimit) {
+            embedding.hasChangedSides = true
             logger.info("starts again, on the other side")
         }
     }
@@ -52,13 +51,13 @@ extension Server {
     /// From a start to a stop. Returns whether the server is to start again.
     private func run(
         _ embedding: Embedding, _ events: AsyncStream<Event>, _ sender: AsyncStream<Event>.Continuation,
-        _ manager: ServiceManager, openFileLimit: Int, isFirst: Bool
+        _ manager: ServiceManager, openFileLimit: Int
     ) async throws(GraphError) -> Bool {
         try await start(embedding)
-        if !isFirst { takeChangedSettings() }
+        if embedding.hasChangedSides { takeChangedSettings() }
         // A member serves once others run, too, and the manager may be about to start those.
         manager.tell("READY=1", "STATUS=started, does not serve yet")
-        if isFirst { manager.showLife() }
+        if !embedding.hasChangedSides { manager.showLife() }
         endProcessAfterStall()
         logger.info("open files and connections", metadata: ["limit": "\(openFileLimit)"])
         let descriptors = DescriptorGuard(ports: [httpPort, securePort, boltPort], limit: openFileLimit, logger)

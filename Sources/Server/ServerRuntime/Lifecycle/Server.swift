@@ -79,6 +79,8 @@ public final class Server: Sendable {
         var isDatabaseBorrowed: Bool = false
         /// Has the server stopped and started again. Only a process that is nothing but this server can, and be a standby.
         var restart: (@Sendable () -> Void)?
+        /// Whether this start is the result of that.
+        var hasChangedSides: Bool = false
 
         package init() {}
     }
@@ -100,6 +102,7 @@ public final class Server: Sendable {
         ) { [logger] in logger.note($0, $1) }
         var forStores = configuration
         forStores.logHolds = standbys.holds
+        forStores.hasChangedSides = embedding.hasChangedSides
         let several = try SeveralDatabases(forStores, opensStore: embedding.database == nil, logger)
         let spill = embedding.isDatabaseBorrowed ? nil : try configuration.openSpillDirectory()
         if !embedding.isDatabaseBorrowed { MemorySetup(configuration: configuration, logger: logger).run() }

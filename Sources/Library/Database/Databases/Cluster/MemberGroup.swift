@@ -381,18 +381,3 @@ extension ClusterMember {
         for coordinator in snapshot.withLock({ $0.coordinators }) { network.send(frame, to: coordinator) }
     }
 }
-
-extension ReplicationOptions {
-    /// Turns those of the default database into those of another one.
-    fileprivate mutating func serve(_ database: DatabaseID, mayBeginEmpty: Bool) {
-        self.database = database
-        self.mayBeginEmpty = mayBeginEmpty
-        member.protocolVersion = max(member.protocolVersion, LogContent.databases.protocolVersion)
-        foundsWithDatabases = false
-        storeThatAllowsDatabases = nil
-        // The setting is about founding a cluster.
-        mayFound = true
-        // Logins and the sync sets of all others depend on `system` being in touch.
-        restDelay = database == .system ? nil : usualRestDelay
-    }
-}
