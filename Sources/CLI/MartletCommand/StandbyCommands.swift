@@ -50,9 +50,10 @@ extension ClusterCommand {
             let standby = try trust.client(for: from)
             let say: (String) -> Void = { StandardStream.output.writeLine($0) }
             guard let primary else { return try await StandbyTool.promote(detaches: detach, standby, say: say) }
-            let change = PlannedSwitch(to: standby, from: try trust.client(for: primary), say: say)
-            if undo { return try await change.undo() }
-            try await change.finish(reachingStandbyAt: standbyAt?.split(separator: ",").map(String.init))
+            let former = try trust.client(for: primary)
+            if undo { return try await SwitchTool.undo(to: standby, from: former, say: say) }
+            let addresses = standbyAt?.split(separator: ",").map(String.init)
+            try await SwitchTool.finish(to: standby, from: former, reachingStandbyAt: addresses, say: say)
         }
     }
 

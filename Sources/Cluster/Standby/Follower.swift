@@ -132,6 +132,10 @@ package struct Follower: Sendable {
             }
             end = record.position
         }
+        if sources.choice.mayUndo, Timeline(of: end) > Timeline(of: held[.default]?.position ?? .zero) {
+            let text = "\(sources.address(of: source)) was promoted after a disaster, and has not ended the switch yet"
+            return failed(id, GraphError(.unavailable, text), now: now, into: &actions)
+        }
         let isFresh = sources.candidates(for: id, now: now).contains { $0.source == source && $0.isFresh }
         databases[id]?.stage = .subscribed(source: source, ticket: ticket, end: end, isAccepted: true)
         databases[id]?.noteEntries(fromFreshSource: isFresh)
@@ -210,15 +214,14 @@ package struct Follower: Sendable {
 
     private mutating func plan(_ id: DatabaseID, _ held: HeldDatabase, now: Instant, _ actions: inout [FollowerAction])
     {
-        let candidates =
-            held.hasStore ? sources.candidates(for: id, now: now) : sources.candidatesForFirstCopy(of: id, now: now)
+        let candidates = candidates(for: id, held, now: now)
         // A primary with one database has none.
         if id == .system, !held.hasStore, candidates.isEmpty, databases[id] == nil { return }
         var database = databases[id] ?? FollowedDatabase(now: now)
         database.committed = candidates.map(\.offer.committed).max() ?? database.committed
         if held.hasStore { database.meter.advance(to: held.position.transactionID) }
         let hasTurn = id == .system || database.stage == .idle && copyCount < Self.copyCountMaximum
-        let mayCopy = hasTurn && sources.choice.allowsCopies
+        let mayCopy = hasTurn && !sources.choice.mayUndo
         let isSourceChosen = database.source.map { sources.isChosen($0, now: now) } ?? true
         let mayTake = mayTake(id) && !held.isClosedAtPrimary && isSourceChosen
         switch database.nextStep(held, among: candidates, mayTake: mayTake, mayCopy: mayCopy, now: now) {
@@ -243,6 +246,15 @@ package struct Follower: Sendable {
         case nil: break
         }
         databases[id] = database
+    }
+
+    /// A first copy from another member of the standby spares the distance. But one that has come from the primary may be further
+    /// than any member, and then only the primary can release it.
+    private func candidates(for id: DatabaseID, _ held: HeldDatabase, now: Instant) -> [FollowedDatabase.Candidate] {
+        let chosen = sources.candidates(for: id, now: now)
+        let nearby = held.hasStore ? [] : sources.nearbyCandidates(for: id, now: now)
+        if case .copied? = databases[id]?.stage { return nearby + chosen }
+        return nearby.isEmpty ? chosen : nearby
     }
 
     private var copyCount: Int {

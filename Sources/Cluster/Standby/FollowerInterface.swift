@@ -135,7 +135,7 @@ package struct FollowerStatus: Sendable {
     }
 
     /// Step 4 of a ``Succession``. Throws `.unavailable` unless the primary has given way to this standby, and has nothing more.
-    package func requireLeaveToSucceed() throws(GraphError) {
+    func requireLeaveToSucceed() throws(GraphError) {
         guard id != .none, primaryProfiles.contains(where: { $0.successor == id && $0.hasGivenWay }) else {
             throw GraphError(.unavailable, "this server has not heard that the primary has given way to it")
         }
@@ -162,6 +162,25 @@ package struct FollowerStatus: Sendable {
     package func committed(of id: DatabaseID) -> TransactionID {
         guard let database = databases[id], let received = database.received else { return .zero }
         return isInSwitch ? received : TransactionID(received.rawValue &+ database.lagTransactions)
+    }
+
+    /// Adds what the register of a standby cluster says, unless that is another cluster's.
+    package mutating func take(_ group: StandbyGroup) {
+        let register = group.obstacle == nil ? group.register : nil
+        leader = register?.leader
+        id = register?.standbyID ?? .none
+        succession = register?.succession
+    }
+
+    /// Makes it the profile of this standby.
+    package func complete(_ profile: inout SourceProfile, now: Instant) {
+        // A standby's logs have what its primary writes.
+        profile.protocolVersion = primary?.protocolVersion ?? profile.protocolVersion
+        profile.boltAddress = primary?.boltAddress ?? ""
+        profile.isStalled = isStalled(at: now)
+        profile.standbyID = id
+        profile.successor = succession?.successor ?? .none
+        profile.hasGivenWay = succession?.isGiven ?? false
     }
 
     /// Of the databases that have a store.

@@ -155,11 +155,10 @@ struct Sources {
         candidates(among: chosen(now: now), for: database, now: now)
     }
 
-    /// For a database without a store. A copy from another member of the standby spares the distance.
-    func candidatesForFirstCopy(of database: DatabaseID, now: Instant) -> [FollowedDatabase.Candidate] {
+    /// At the leader of a standby: its other members.
+    func nearbyCandidates(for database: DatabaseID, now: Instant) -> [FollowedDatabase.Candidate] {
         let members = choice.origin == .primary ? indices.filter { isHeardMember($0, now: now) } : []
-        let nearby = candidates(among: members, for: database, now: now)
-        return nearby.isEmpty ? candidates(for: database, now: now) : nearby
+        return candidates(among: members, for: database, now: now)
     }
 
     private func candidates(among sources: [Int], for database: DatabaseID, now: Instant) -> [FollowedDatabase

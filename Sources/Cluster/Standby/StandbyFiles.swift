@@ -24,7 +24,7 @@ package struct StandbyRecord: Sendable, Equatable {
     package var unproven: Set<DatabaseID> = []
     /// It counts only at a single server. That of a cluster is in its ``StandbyRegister``.
     package let id: StandbyID
-    /// For a former primary. At a member only the addresses count.
+    /// For a former primary. At a member only the addresses and the timeline count.
     package var succession: Succession?
     /// What `ha.standby_of` was when the server stepped down. It counts again once it is something else.
     package var supersededAddresses: [String] = []
@@ -35,6 +35,24 @@ package struct StandbyRecord: Sendable, Equatable {
     package func addresses(configured: [String]) -> [String] {
         guard let succession, configured.isEmpty || configured == supersededAddresses else { return configured }
         return succession.addresses
+    }
+
+    /// That of a promotion after a disaster, as long as the former primary may not know of it.
+    package var timelineToTell: Timeline? { isPromoted && !isFormerPrimaryFenced ? timeline : nil }
+
+    /// Throws as ``SideChange/apply(to:isPromoted:timeline:)`` does.
+    package mutating func apply(_ change: SideChange) throws(GraphError) {
+        try change.apply(to: &succession, isPromoted: &isPromoted, timeline: &timeline)
+    }
+
+    /// Makes a new record that of a former primary.
+    ///
+    /// - Parameter configured: what `ha.standby_of` is now.
+    package mutating func stepDown(for succession: Succession, isMember: Bool, configured: [String]) {
+        invariant(!isPromoted && self.succession == nil, "a server steps down with a new record")
+        // At a member the register decides. Started alone, it must neither give way nor take its place back.
+        self.succession = isMember ? .irrevocable(at: succession.addresses, by: succession.timeline) : succession
+        supersededAddresses = configured
     }
 
     package func encode() -> [UInt8] {
@@ -51,6 +69,7 @@ package struct StandbyRecord: Sendable, Equatable {
             guard let succession else { return }
             writer.write(succession.successor.rawValue)
             writer.write(succession.isGiven)
+            writer.write((succession.timeline ?? .first).rawValue)
             for addresses in [succession.addresses, supersededAddresses] {
                 writer.write(string: addresses.joined(separator: ","))
             }
@@ -70,8 +89,10 @@ package struct StandbyRecord: Sendable, Equatable {
         guard try reader.readBool() else { return }
         let successor = StandbyID(try reader.read())
         let isGiven = try reader.readBool()
+        let later: UInt32 = try reader.read()
         succession = Succession(to: successor, at: try reader.readString().split(separator: ",").map(String.init))
         succession?.isGiven = isGiven
+        succession?.timeline = later == 0 ? nil : Timeline(later)
         supersededAddresses = try reader.readString().split(separator: ",").map(String.init)
     }
 }

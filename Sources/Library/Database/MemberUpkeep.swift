@@ -4,6 +4,10 @@ internal import Synchronization
 
 /// The recurring work on the files beside a member's store. It has threads only while something is due.
 final class MemberUpkeep: Sendable {
+    private struct StateFiles {
+        let sync: @Sendable () throws(GraphError) -> Void
+    }
+
     private static let second: UInt64 = 1_000_000_000
     private static let stateCrew: ChoreCrew = ChoreCrew(name: "martlet-state", intervalNanoseconds: second)
     private static let removalCrew: ChoreCrew = ChoreCrew(name: "martlet-remove", intervalNanoseconds: second)
@@ -12,6 +16,8 @@ final class MemberUpkeep: Sendable {
 
     private let stateChore: Chore = Chore(stateCrew)
     private let removalChore: Chore = Chore(removalCrew)
+    /// nil unless the member runs. Locked during a sync.
+    private let stateFiles: Mutex<StateFiles?> = Mutex(nil)
     private let hasNewState: Atomic<Bool> = Atomic(true)
     private let mayHaveDiscarded: Atomic<Bool> = Atomic(true)
     private let hasCopyThread: Atomic<Bool> = Atomic(false)
@@ -28,10 +34,14 @@ final class MemberUpkeep: Sendable {
     /// The member has acknowledged or applied more.
     func noteProgress() { hasNewState.store(true, ordering: .releasing) }
 
+    /// Makes durable how far the member has acknowledged and applied. Blocks.
+    func syncState() throws(GraphError) { try stateFiles.withLock { files throws(GraphError) in try files?.sync() } }
+
     func start(
-        in directory: StoreDirectory, syncState: @escaping @Sendable () throws(GraphError) -> Void,
+        in directory: StoreDirectory, syncState sync: @escaping @Sendable () throws(GraphError) -> Void,
         onFailure: @escaping @Sendable (GraphError) -> Void
     ) {
+        stateFiles.withLock { $0 = StateFiles(sync: sync) }
         stateChore.start { [self] in
             hasNewState.load(ordering: .relaxed)
         } _: { [self] in
@@ -61,6 +71,7 @@ final class MemberUpkeep: Sendable {
 
     func stop() {
         stateChore.stop()
+        stateFiles.withLock { $0 = nil }
         removalChore.stop()
     }
 }

@@ -14,7 +14,7 @@ package struct StoreDirectory: Sendable {
         self.fileSystem = fileSystem
     }
 
-    var copyPath: String { path + ".copy" }
+    package var copyPath: String { path + ".copy" }
     private var replacedPath: String { path + ".replaced" }
     private func isStore(_ directory: String) -> Bool { fileSystem.exists(directory + "/manifest") }
 
@@ -39,7 +39,7 @@ package struct StoreDirectory: Sendable {
     }
 
     /// Exchanges the store for the copy. With `keepingAs` the old one stays under that name, else it goes.
-    func install(keepingAs name: String?) throws(GraphError) {
+    package func install(keepingAs name: String?) throws(GraphError) {
         do throws(FileError) {
             let aside = name ?? replacedPath
             if fileSystem.exists(path) {
@@ -75,7 +75,15 @@ package struct StoreDirectory: Sendable {
 
     /// Moves a store that cannot be opened out of the way; returns where it is then.
     func setDamagedAside() throws(GraphError) -> String {
-        let name = "\(path).damaged-\(wallClockMilliseconds())"
+        try setAside(as: "\(path).damaged-\(wallClockMilliseconds())")
+    }
+
+    /// A new name for a standby's store that may have what its primary lacks.
+    var pathBeforeCopy: String { "\(path).before-copy-\(wallClockMilliseconds())" }
+
+    func setAsideBeforeCopy() throws(GraphError) -> String { try setAside(as: pathBeforeCopy) }
+
+    private func setAside(as name: String) throws(GraphError) -> String {
         do throws(FileError) {
             try fileSystem.rename(path, to: name)
             try fileSystem.syncDirectory(parentDirectory(path))

@@ -12,7 +12,7 @@ import Testing
         var store: Store
         var isBusy = false
         var source = LinkSource()
-        private var follower: Follower
+        var follower: Follower
         private(set) var status = FollowerStatus()
         /// Without messages and notes.
         private(set) var done: [FollowerAction] = []
@@ -164,6 +164,50 @@ import Testing
         #expect(pair.problem.contains(remedy))
         #expect(pair.done.isEmpty)
         #expect(pair.store.applied.transactionID == TransactionID(1))
+    }
+
+    @Test func aFormerPrimaryThatMayUndoFollowsNoLaterTimeline() throws {
+        let promoted = try copy.copy(to: "promoted", on: CrashableFileSystem())
+        try promoted.appendEntry(of: Timeline(1))
+        let pair = Pair(copy, following: promoted)
+        var choice = SourceChoice(.primary)
+        choice.mayUndo = true
+        pair.follower.choose(choice)
+        try pair.run()
+        #expect(Timeline(of: pair.store.applied) == .first)
+        #expect(pair.problem.contains("promoted after a disaster"))
+
+        pair.follower.choose(SourceChoice(.primary))
+        try pair.run(steps: 20)
+        #expect(pair.store.applied == promoted.applied)
+    }
+
+    @Test func aFirstCopyFromThePrimaryIsServedThoughAnotherMemberHasLess() {
+        var options = Follower.Options(name: "far", addresses: ["a:1"], protocolVersion: 7)
+        options.memberID = MemberID(1)
+        var follower = Follower(options, unproven: [])
+        var choice = SourceChoice(.primary)
+        choice.members = [MemberID(2): "b:1"]
+        follower.choose(choice)
+        let now = Instant(nanoseconds: 1 << 40)
+        var actions: [FollowerAction] = []
+        func plan(after source: Int, offers last: TransactionID) {
+            var profile = SourceProfile()
+            profile.storeID = StoreID(1)
+            let offer = Offer(committed: last, applied: last, released: last, age: 0)
+            follower.connected(to: source)
+            for message in [
+                SourceMessage.profile(profile), .progress(wallClock: 0, changed: [.default: offer], gone: []),
+            ] {
+                follower.receive(message, from: source, now: now, into: &actions)
+            }
+            _ = follower.plan([.default: HeldDatabase(name: "neo4j")], now: now, wallClock: 0, into: &actions)
+        }
+        plan(after: 0, offers: TransactionID(9))
+        #expect(actions.contains(.copy(.default, source: 0)))
+        follower.copied(.default, upTo: TransactionID(9))
+        plan(after: 1, offers: TransactionID(3))
+        #expect(actions.contains(.install(.default, keepsFormer: false)))
     }
 
     @Test func aLinkThatFailsInEverNewWaysIsNotedOnceAMinute() {

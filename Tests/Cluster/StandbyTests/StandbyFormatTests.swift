@@ -97,6 +97,7 @@ import Testing
         var record = StandbyRecord(id: StandbyID(3))
         record.succession = Succession(to: StandbyID(4), at: ["a:1", "b:1"])
         record.succession?.isGiven = true
+        record.succession?.timeline = Timeline(2)
         record.supersededAddresses = ["c:1"]
         record.isPromoted = true
         record.timeline = Timeline(3)

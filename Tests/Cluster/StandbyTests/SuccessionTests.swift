@@ -80,6 +80,17 @@ import Testing
         #expect(!news.concerns(StoreID(2), at: positions[0]))
     }
 
+    @Test func aFormerPrimaryIsNotToldToFollowNobody() {
+        var profile = SourceProfile()
+        profile.storeID = StoreID(1)
+        let applied = LogPosition(epoch: Timeline(1).baseEpoch.next, transactionID: TransactionID(5), checksum: 0)
+        let steps = [[], ["a:1"]].map {
+            FencingStep(meeting: profile, by: Timeline(1), of: StoreID(1), at: applied, addresses: $0)
+        }
+        #expect(steps == [.wait, .tell(Supersession(of: StoreID(1), by: Timeline(1), at: ["a:1"]))])
+        #expect(!Supersession(of: StoreID(1), by: Timeline(1), at: []).concerns(StoreID(1), at: .zero))
+    }
+
     @Test func readOnlyModeOutlastsAStepDown() {
         var modes = ClusterModes()
         modes.apply(.stepDown)

@@ -57,7 +57,11 @@ package enum StandbyTool {
         }
         let rows = databases.elements.map { cells($0, "name", "tx", "time", "missing_tx") }
         say(ClusterTool.aligned([["database", "last tx", "committed at", "known to be missing"]] + rows))
-        try await untilPrimary(client)
+        let lost = rows.indices.filter { ClusterTool.member(databases.elements[$0], "tx") == .null }.map { rows[$0][0] }
+        try await untilPrimary(client, without: lost)
+        for name in lost {
+            say("\nwarning: the standby had no copy of \(name) yet. Restore it from a backup, or drop it")
+        }
         let former =
             detaches
             ? "The former one is not stopped: keep clients from one of the two."
@@ -65,13 +69,14 @@ package enum StandbyTool {
         say("\nThe standby is a primary now. \(former)")
     }
 
-    static func untilPrimary(_ client: AdminClient) async throws(GraphError) {
+    /// - Parameter lost: databases that have no store, and so get no master.
+    static func untilPrimary(_ client: AdminClient, without lost: [String] = []) async throws(GraphError) {
         let deadline = ContinuousClock.now + promotionTime
         while ContinuousClock.now < deadline {
             // It has no port while it opens its stores again.
             if let status = try? await MemberDiscovery(client: client).seed().status,
                 ClusterTool.member(status, "standby") == .null,
-                hasMasters(status),
+                hasMasters(status, without: lost),
                 ClusterTool.member(status, "readable") == .boolean(true)
             {
                 return
@@ -84,11 +89,12 @@ package enum StandbyTool {
         )
     }
 
-    private static func hasMasters(_ status: Value) -> Bool {
+    private static func hasMasters(_ status: Value, without lost: [String]) -> Bool {
         let isMaster = ClusterTool.member(status, "role") == .string("master")
         guard ClusterTool.member(status, "mode") == .string("HA") else { return isMaster }
         let hasMaster = ClusterTool.member(status, "master_id") ?? .null != .null
-        return hasMaster && ClusterTool.member(status, "databases_without_master") == .list([])
+        guard case .list(let masterless)? = ClusterTool.member(status, "databases_without_master") else { return false }
+        return hasMaster && masterless.elements.allSatisfy { lost.contains(cells($0, "name")[0]) }
     }
 
     /// Has every member keep no more log for a standby. Returns a warning for each that does not answer.

@@ -11,8 +11,9 @@ package struct SourceChoice: Sendable, Equatable {
 
     package var origin: Origin
     package var dialsPrimary: Bool
-    /// False at a former primary that may still take its place back, with the stores that it has.
-    package var allowsCopies: Bool = true
+    /// Whether it is a former primary that may still take its place back. It keeps its stores, and its timeline: one that had
+    /// followed into a later timeline could not be fenced by it.
+    package var mayUndo: Bool = false
     /// The backup addresses of the other members.
     package var members: [MemberID: String] = [:]
 

@@ -83,7 +83,7 @@ package struct StandbyGroup: Sendable {
         var choice = SourceChoice(.members(preferring: register.leader))
         if isLeader { choice.origin = register.phase == .following ? .primary : .members(preferring: nil) }
         choice.dialsPrimary = isLeader
-        choice.allowsCopies = register.succession?.isGiven != false
+        choice.mayUndo = register.succession?.isGiven == false
         for member in register.members where member.id != id { choice.members[member.id] = member.backupAddress }
         return choice
     }

@@ -37,10 +37,8 @@ package struct StandbyRegister: Sendable, Equatable {
 
     /// The one that its promotion begins.
     package private(set) var timeline: Timeline? {
-        get { Timeline(of: stored.startPosition) == .first ? nil : Timeline(of: stored.startPosition) }
-        set {
-            stored.startPosition = LogPosition(epoch: (newValue ?? .first).baseEpoch, transactionID: .zero, checksum: 0)
-        }
+        get { Timeline(begunAt: stored.startPosition) }
+        set { stored.startPosition = (newValue ?? .first).basePosition }
     }
 
     /// By id.
@@ -52,14 +50,16 @@ package struct StandbyRegister: Sendable, Equatable {
             let addresses = entry.backupAddress.split(separator: ",").map(String.init)
             var succession = Succession(to: StandbyID(entry.storeID.rawValue), at: addresses)
             succession.isGiven = entry.isSlaveOnly
+            succession.timeline = Timeline(begunAt: entry.position)
             return succession
         }
         set {
             guard let newValue else { return stored.members.removeAll { $0.id == Self.successorID } }
-            stored.setMember(
-                ClusterRegister.Member(
-                    id: Self.successorID, address: "", backupAddress: newValue.addresses.joined(separator: ","),
-                    isSlaveOnly: newValue.isGiven, storeID: StoreID(newValue.successor.rawValue)))
+            var entry = ClusterRegister.Member(
+                id: Self.successorID, address: "", backupAddress: newValue.addresses.joined(separator: ","),
+                isSlaveOnly: newValue.isGiven, storeID: StoreID(newValue.successor.rawValue))
+            entry.position = (newValue.timeline ?? .first).basePosition
+            stored.setMember(entry)
         }
     }
 

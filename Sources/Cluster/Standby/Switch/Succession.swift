@@ -1,4 +1,5 @@
 package import GraphModel
+package import Storage
 
 /// Drawn whenever an installation becomes a standby. So what was meant for it counts for no other standby, and for no later time.
 package struct StandbyID: Sendable, Equatable, CustomStringConvertible {
@@ -35,6 +36,8 @@ package struct Succession: Sendable, Equatable {
     package let addresses: [String]
     /// Whether the successor may take writes.
     package var isGiven: Bool = false
+    /// The one that the successor has begun after a disaster. This side's stores may not have it yet.
+    package var timeline: Timeline?
 
     package init(to successor: StandbyID, at addresses: [String]) {
         self.successor = successor
@@ -45,8 +48,9 @@ package struct Succession: Sendable, Equatable {
     package var followsDisaster: Bool { successor == .none }
 
     /// One that cannot be undone, and gives no standby leave to be promoted.
-    package static func irrevocable(at addresses: [String]) -> Succession {
+    package static func irrevocable(at addresses: [String], by timeline: Timeline?) -> Succession {
         var succession = Succession(to: .none, at: addresses)
+        succession.timeline = timeline
         succession.isGiven = true
         return succession
     }
@@ -61,6 +65,8 @@ package enum SideChange: Sendable, Equatable {
     /// Promotes a former primary that has not given its place away.
     case undo
     case give(to: StandbyID)
+    /// For a former primary in an unfinished switch, whose successor has been promoted after a disaster.
+    case yield(to: Timeline)
 
     /// Makes the change, unless it is made already. Throws `.invalidRequest` where another one has come first.
     ///
@@ -70,6 +76,13 @@ package enum SideChange: Sendable, Equatable {
     package func apply(to succession: inout Succession?, isPromoted: inout Bool, timeline: inout Timeline?)
         throws(GraphError)
     {
+        let wasGiven = succession?.isGiven == true
+        let wasUndone = isPromoted && succession?.isGiven == false
+        defer {
+            invariant(!wasGiven || succession?.isGiven == true, "a side that has given way takes nothing back")
+            invariant(!wasUndone || succession?.isGiven == false, "a side that writes again gives no way")
+            invariant(isPromoted || timeline == nil, "only a promotion begins a timeline")
+        }
         switch self {
         case .promote: isPromoted = true
         case .begin(let next):
@@ -93,6 +106,22 @@ package enum SideChange: Sendable, Equatable {
                 throw GraphError(.invalidRequest, "the switch has been undone: begin it anew")
             }
             succession?.isGiven = true
+        case .yield(let later):
+            guard let former = succession, !isPromoted else {
+                throw GraphError(.invalidRequest, "this server is in no switch")
+            }
+            succession?.isGiven = true
+            succession?.timeline = max(former.timeline ?? .first, later)
         }
+    }
+}
+
+extension Catalog {
+    /// Throws `.invalidRequest` for a database of which a standby may lack transactions, however long it waits.
+    package func requireAllOnline() throws(GraphError) {
+        guard let closed = entries.first(where: { $0.holdsName && $0.state != .online }) else { return }
+        throw GraphError(
+            .invalidRequest,
+            "the database \"\(closed.name)\" is not online, so the standby cannot get all of it: start it first")
     }
 }

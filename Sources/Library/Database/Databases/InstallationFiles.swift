@@ -1,6 +1,6 @@
 internal import FileSystem
-internal import GraphModel
-internal import Reconciliation
+package import GraphModel
+package import Reconciliation
 internal import Standby
 internal import Storage
 
@@ -8,7 +8,7 @@ internal import Storage
 ///
 /// The files of a database are its store, and beside that the names of its id with a suffix that a server gives. Any other
 /// name is the operator's, also that of a store which a restore has replaced.
-struct InstallationFiles {
+package struct InstallationFiles {
     /// What is there.
     struct Survey {
         var databases: [DatabaseID: DatabaseFiles] = [:]
@@ -38,7 +38,7 @@ struct InstallationFiles {
 
     private let directories: DatabaseDirectories
 
-    init(_ directories: DatabaseDirectories) { self.directories = directories }
+    package init(_ directories: DatabaseDirectories) { self.directories = directories }
 
     private var disk: any FileSystem { directories.fileSystem }
     private var parent: String { directories.layout.directory }
@@ -191,7 +191,7 @@ struct InstallationFiles {
 
 extension InstallationFiles {
     /// Carries out an action that is about files alone. Does nothing for any other.
-    func perform(_ action: ReconcilerAction, note: (NoteLevel, String) -> Void) throws(GraphError) {
+    package func perform(_ action: ReconcilerAction, note: (NoteLevel, String) -> Void) throws(GraphError) {
         switch action {
         case .claim(let identity), .adopt(let identity): try record(identity)
         case .condemn(let id): try condemn(id)
@@ -205,7 +205,7 @@ extension InstallationFiles {
     }
 
     /// Adds the files to what a pass goes by. Returns the stores that were set aside; nil if the disk does not tell.
-    func complete(_ state: inout SiteState) -> [String]? {
+    package func complete(_ state: inout SiteState) -> [String]? {
         // The survey may see a part of a copy that ends, or begins, meanwhile.
         state.copyingInto.formUnion(directories.incomingCopies.ids)
         defer { state.copyingInto.formUnion(directories.incomingCopies.ids) }

@@ -128,9 +128,12 @@ final class FollowerLoop: @unchecked Sendable {
         connections.keep(follower.links)
         status.delay = delay.entries.delay
         let members = group?.plan(status, site.catalog, now: now)
-        status.leader = group?.register?.leader
-        status.id = group == nil ? record.current.id : group?.register?.standbyID ?? .none
-        status.succession = group == nil ? record.current.succession : group?.register?.succession
+        if let group {
+            group.complete(&status)
+        } else {
+            status.id = record.current.id
+            status.succession = record.current.succession
+        }
         for (id, _, pipeline) in followed {
             pipeline.publish(status.databases[id]) { members?.complete(&$0, of: id) }
         }
@@ -141,7 +144,7 @@ final class FollowerLoop: @unchecked Sendable {
 
     private var sourcesOfSingleServer: SourceChoice {
         var sources = SourceChoice(.primary)
-        sources.allowsCopies = record.current.succession?.isGiven != false
+        sources.mayUndo = record.current.succession?.isGiven == false
         return sources
     }
 

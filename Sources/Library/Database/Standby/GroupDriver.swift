@@ -42,8 +42,7 @@ struct GroupDriver {
     /// The one that the promotion has begun.
     var promotedTimeline: Timeline? { group.register?.timeline }
 
-    /// nil until it is read, and where it is not this standby's.
-    var register: StandbyRegister? { group.obstacle == nil ? group.register : nil }
+    func complete(_ status: inout FollowerStatus) { status.take(group) }
 
     mutating func receive(_ reply: RegisterReply) { act { $0.receive(reply, now: .now, into: &$1) } }
 

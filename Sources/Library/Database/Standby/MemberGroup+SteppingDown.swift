@@ -3,6 +3,7 @@ internal import FileSystem
 package import GraphModel
 internal import Replication
 package import Standby
+internal import Storage
 
 // Step 1 of a planned switch in a cluster. The master writes the succession into the standby's register, where it has no effect
 // yet. Then it sets a mode of the default database, which every member learns as it learns of read-only mode.
@@ -58,6 +59,20 @@ extension MemberGroup {
     package func recordedSuccession() -> Succession? {
         let stored = registers.register(of: StandbyRegister.id, until: .now + Self.coordinatorPatience)
         return stored.flatMap { StandbyRegister($0).succession }
+    }
+}
+
+extension DatabaseRegistry {
+    /// See ``SwitchRequest/confirm(_:)``.
+    package func confirm(_ positions: FinalPositions) async throws(GraphError) {
+        guard let group = ofMember?.group else {
+            throw GraphError(.invalidRequest, "this server is no member of a cluster that takes writes")
+        }
+        let members = group.all.merging([.default: group.home]) { _, home in home }
+        try positions.require(members.compactMapValues { try? $0.readableStore().applied.transactionID })
+        try await onOwnThread {
+            Result { () throws(GraphError) in for member in members.values { try member.upkeep.syncState() } }
+        }.get()
     }
 }
 

@@ -1,6 +1,7 @@
 package import FileSystem
 package import GraphModel
 internal import Replication
+internal import Standby
 package import Storage
 
 /// Turns the stores of a member whose cluster has stepped down into those of a standby.
@@ -9,6 +10,9 @@ package import Storage
 ///
 /// 1. each log is cut after the last transaction that the member has applied, and
 /// 2. the files go in which the member has kept its promises. They would count for another history after a promotion.
+///
+/// Before a planned switch each member has confirmed that it has applied all (``FinalPositions``). After a disaster none has, and
+/// the rest of a log may have writes that clients were told of. So there a store is set aside whole, where step 1 would cut.
 ///
 /// The file with the applied position goes last, so after a crash step 1 cuts at the same place.
 package struct MemberRemains {
@@ -28,14 +32,19 @@ package struct MemberRemains {
     }
 
     /// Does nothing where there are none.
-    package func settle() throws(GraphError) {
+    ///
+    /// - Parameter note: gets lines for the operator.
+    package func settle(afterDisaster: Bool, note: (String) -> Void) throws(GraphError) {
         let disk = directories.fileSystem
-        for id in [.default, .system] + (try createdIDs()) {
+        for id in try directories.layout.databasesWithFiles(disk) {
             let path = directories.path(of: id)
             let files = Self.suffixes.map { path + $0 }.filter(disk.exists)
             if files.isEmpty { continue }
             try StoreDirectory(path: path, fileSystem: disk).recover()
-            if directories.holdsStore(id) { try cutLog(of: id) }
+            if directories.holdsStore(id), try !cutLog(of: id, mayLoseEntries: !afterDisaster) {
+                let aside = try StoreDirectory(path: path, fileSystem: disk).setAsideBeforeCopy()
+                note("\(path) may have what the primary lacks, and is kept in \(aside)")
+            }
             for file in files {
                 try translatingErrors(of: disk.remove(file))
                 try translatingErrors(of: disk.syncDirectory(parentDirectory(file)))
@@ -43,15 +52,8 @@ package struct MemberRemains {
         }
     }
 
-    /// Also of those that have a state, and no store yet.
-    private func createdIDs() throws(GraphError) -> [DatabaseID] {
-        let (disk, parent) = (directories.fileSystem, directories.layout.directory)
-        let names = disk.exists(parent) ? try translatingErrors(of: disk.list(parent)) : []
-        let numbers = names.compactMap { UInt32($0.prefix { $0 != "." }) }
-        return Set(numbers.map { DatabaseID(UInt64($0)) }).filter { $0 >= .firstCreated }.sorted()
-    }
-
-    private func cutLog(of id: DatabaseID) throws(GraphError) {
+    /// Returns false, and changes nothing, if it would lose entries and must not.
+    private func cutLog(of id: DatabaseID, mayLoseEntries: Bool) throws(GraphError) -> Bool {
         var options = id == .default ? defaultOptions : directories.options(of: id)
         options.isClustered = true
         options.appliesWholeLog = false
@@ -62,10 +64,13 @@ package struct MemberRemains {
             defer { store.close() }
             try AppliedPosition.restore(store, hardStatePath: path + Self.stateSuffix, disk)
             if let damage = store.foundDamage { throw damage }
-            if store.last != store.applied { try store.truncate(after: store.applied.transactionID) }
+            if store.last == store.applied { return true }
+            guard mayLoseEntries else { return false }
+            try store.truncate(after: store.applied.transactionID)
         } catch  where error.code == .corrupt {
             // The standby copies it again.
             _ = try StoreDirectory(path: path, fileSystem: disk).setDamagedAside()
         }
+        return true
     }
 }

@@ -40,9 +40,7 @@ package final class SideFile: Sendable {
 
     /// For a single server. Throws as ``SideChange/apply(to:isPromoted:timeline:)`` does, too.
     func apply(_ side: SideChange) throws(GraphError) {
-        try change { record throws(GraphError) in
-            try side.apply(to: &record.succession, isPromoted: &record.isPromoted, timeline: &record.timeline)
-        }
+        try change { record throws(GraphError) in try record.apply(side) }
     }
 
     /// Returns once the change is on the disk. After a throw it may be there or not.

@@ -141,17 +141,10 @@ struct MemberSource: SourceSite, Sendable {
         let status = defaultDatabase.pipeline.status
         // It stays while a copy replaces the store.
         if let storeID = status.storeID, storeID != .none { profile.storeID = storeID }
-        // A standby's logs have what its primary writes.
-        let primary = registry.ofStandby?.status.primary
-        let version = primary?.protocolVersion ?? status.clusterVersion
-        profile.protocolVersion = version ?? UInt16(ReplicationMessage.protocolVersion)
+        profile.protocolVersion = status.clusterVersion ?? UInt16(ReplicationMessage.protocolVersion)
         profile.allowsDatabases = allowsDatabases()
-        profile.boltAddress = registry.isStandby ? primary?.boltAddress ?? "" : defaultDatabase.boltAddress
-        profile.isStalled = registry.ofStandby?.status.isStalled(at: now) ?? false
-        let own = registry.ofStandby?.status
-        profile.standbyID = own?.id ?? .none
-        profile.successor = own?.succession?.successor ?? .none
-        profile.hasGivenWay = own?.succession?.isGiven ?? false
+        profile.boltAddress = defaultDatabase.boltAddress
+        registry.ofStandby?.status.complete(&profile, now: now)
         profile.memberBoltAddress = registry.ofStandby?.membership?.boltAddress ?? ""
     }
 

@@ -229,7 +229,7 @@ package final class StandbyDatabase: CommitPipeline {
     /// - Returns: where the former store is now, if it is kept.
     func installCopy(keepsFormer: Bool) throws(GraphError) -> String? {
         guard hasWholeCopy else { throw GraphError(.unavailable, "\(directory.copyPath) is gone, and is made again") }
-        let aside = keepsFormer ? "\(directory.path).before-copy-\(wallClockMilliseconds())" : nil
+        let aside = keepsFormer ? directory.pathBeforeCopy : nil
         closeStore()
         mayHaveDiscarded.store(true, ordering: .relaxed)
         do throws(GraphError) {

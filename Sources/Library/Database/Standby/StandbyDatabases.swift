@@ -224,45 +224,25 @@ package final class StandbyDatabases: ServerDatabases {
 
     // MARK: Promotion
 
-    /// Why a standby is promoted.
-    package enum Occasion: Sendable {
-        /// It leaves its primary as it is.
-        case detaching
-        /// It begins a ``Timeline``, and has the primary step down if that comes back.
-        case disaster
-        /// See ``Succession``.
-        case succeeding
-        case undoing
-    }
-
     /// Makes this standby a primary.
-    package func promote(_ occasion: Occasion) async throws(GraphError) -> [StandbyPromotion.Reached] {
+    package func promote(_ occasion: PromotionOccasion) async throws(GraphError) -> [StandbyPromotion.Reached] {
         try StandbyPromotion.requirePossible(beside: defaultDatabase, status)
-        switch occasion {
-        case .detaching: try await change(.promote)
-        case .disaster:
-            try StandbyPromotion.requireSilence(status, at: setup.membership?.options.member.id)
-            try await change(.begin(defaultDatabase.timeline.next))
-        case .succeeding:
-            try status.requireLeaveToSucceed()
-            try await change(.promote)
-        case .undoing: try await change(.undo)
-        }
+        let member = setup.membership?.options.member.id
+        try await change(try occasion.change(of: status, at: member, in: defaultDatabase.timeline))
         if setup.membership == nil { beginPromotion(of: nil) }
         return try await promotion.outcome()
     }
 
     /// Step 3 of a ``Succession``.
     package func giveWay(to successor: StandbyID) async throws(GraphError) {
-        try registry.requireAllOnline()
+        try registry.catalog.requireAllOnline()
         try await change(.give(to: successor))
         hosting.note(.warning, "this standby has given way to its successor, which may take writes from now on")
     }
 
-    /// For a former primary in an unfinished switch, whose successor has been promoted after a disaster.
-    package func giveUpUndoing() async throws(GraphError) {
-        guard let succession = status.succession, !succession.isGiven else { return }
-        try await change(.give(to: succession.successor))
+    /// See ``SideChange/yield(to:)``.
+    package func yield(to timeline: Timeline) async throws(GraphError) {
+        if status.succession?.isGiven == false { try await change(.yield(to: timeline)) }
     }
 
     private func change(_ side: SideChange) async throws(GraphError) {
@@ -280,15 +260,5 @@ package final class StandbyDatabases: ServerDatabases {
             stopFollowing(forGood: true)
             return registry.all.map { StandbyPromotion.Reached($0, status.databases[$0.id]) }
         }
-    }
-}
-
-extension DatabaseRegistry {
-    /// Throws `.invalidRequest` for a database of which a standby may lack transactions, however long it waits.
-    package func requireAllOnline() throws(GraphError) {
-        guard let closed = catalog.entries.first(where: { $0.holdsName && $0.state != .online }) else { return }
-        throw GraphError(
-            .invalidRequest,
-            "the database \"\(closed.name)\" is not online, so the standby cannot get all of it: start it first")
     }
 }

@@ -57,23 +57,6 @@ package final class StandbyPromotion: Sendable {
         }
     }
 
-    /// For a promotion after a disaster. Throws unless the primary is known not to answer.
-    ///
-    /// - Parameter member: nil for a single server.
-    static func requireSilence(_ status: FollowerStatus, at member: MemberID?) throws(GraphError) {
-        guard member == status.leader else {
-            throw GraphError(
-                .unavailable,
-                "this standby is not promoted, because only its leader can tell whether the primary answers: try again once `martlet cluster status` names one that runs, and a majority of the coordinators"
-            )
-        }
-        guard status.mayPrimaryAnswer else { return }
-        throw GraphError(
-            .invalidRequest,
-            "this standby is not promoted, because its primary answers, or has not been tried yet. Use --switch, or stop what is left of the primary. For a rehearsal, use --detach"
-        )
-    }
-
     /// Does the work on a thread of its own, unless it runs, is done, or has failed a moment ago.
     ///
     /// - Parameter restart: is called after a success.

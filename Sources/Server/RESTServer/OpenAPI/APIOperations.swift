@@ -313,6 +313,9 @@ enum APIOperations {
             .json("Object")),
         "POST /db/manage/server/ha/check-step-down": APIOperation(
             "Says whether this server of a primary could follow its standby", body: "StepDown", .empty()),
+        "POST /db/manage/server/ha/confirm-positions": APIOperation(
+            "Has a member make durable that it has applied these transactions. A step of `martlet cluster promote --switch`",
+            body: "Positions", .empty()),
         "POST /db/manage/server/ha/step-down": APIOperation(
             "Makes a primary a standby of its standby. A step of `martlet cluster promote --switch`", body: "StepDown",
             .empty()),

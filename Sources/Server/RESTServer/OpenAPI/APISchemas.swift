@@ -238,6 +238,7 @@ enum APISchemas {
             "StepDown",
             #"{"type": "object", "required": ["successor", "addresses"], "properties": {"successor": {"type": "string"}, "addresses": {"type": "string"}}}"#
         ),
+        ("Positions", #"{"type": "object", "additionalProperties": {"type": "integer", "minimum": 0}}"#),
         (
             "Successor",
             #"{"type": "object", "required": ["successor"], "properties": {"successor": {"type": "string"}}}"#

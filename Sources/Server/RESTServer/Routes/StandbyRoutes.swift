@@ -24,6 +24,7 @@ struct StandbyRoutes: Sendable {
     func add(to table: inout RouteTable) {
         table.add("/db/manage/server/ha/promote", [(.post, .operate, .own(promote))])
         table.add("/db/manage/server/ha/check-step-down", [(.post, .operate, .own(checkStepDown))])
+        table.add("/db/manage/server/ha/confirm-positions", [(.post, .operate, .own(confirmPositions))])
         table.add("/db/manage/server/ha/step-down", [(.post, .operate, .own(carryOutStepDown))])
         table.add("/db/manage/server/ha/give-way", [(.post, .operate, .own(giveWay))])
         table.add("/db/manage/server/ha/pause", [(.post, .operate, .own(pause))])
@@ -96,6 +97,19 @@ struct StandbyRoutes: Sendable {
         return .noContent()
     }
 
+    /// `{"id of a database": transaction, …}`
+    private func confirmPositions(_ call: Call) async throws(GraphError) -> Answer {
+        var positions: [DatabaseID: TransactionID] = [:]
+        for (key, value) in try await call.parsedMap().entries.map({ ($0.key, $0.value) }) {
+            guard let id = UInt64(key), case .integer(let number) = value, let last = UInt64(exactly: number) else {
+                throw GraphError(.invalidRequest, "each key must be the id of a database, and its value a transaction")
+            }
+            positions[DatabaseID(id)] = TransactionID(last)
+        }
+        try await database.context.databases.confirm(FinalPositions(positions))
+        return .noContent()
+    }
+
     /// `{"successor": "…"}`
     private func giveWay(_ call: Call) async throws(GraphError) -> Answer {
         let successor = try Self.successor(in: try await call.parsedMap())
@@ -113,11 +127,9 @@ struct StandbyRoutes: Sendable {
 
     /// One of `disaster`, `detach`, `switch` and `undo`, as true.
     private func promote(_ call: Call) async throws(GraphError) -> Answer {
-        let occasions: [String: StandbyDatabases.Occasion] = [
-            "disaster": .disaster, "detach": .detaching, "switch": .succeeding, "undo": .undoing,
-        ]
         let entries = try await call.parsedMap().entries
-        guard entries.count == 1, case .boolean(true) = entries[0].value, let occasion = occasions[entries[0].key]
+        guard entries.count == 1, case .boolean(true) = entries[0].value,
+            let occasion = PromotionOccasion.allCases.first(where: { $0.key == entries[0].key })
         else {
             throw GraphError(
                 .invalidRequest,

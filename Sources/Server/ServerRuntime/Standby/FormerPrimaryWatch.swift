@@ -53,14 +53,13 @@ final class FormerPrimaryWatch: Sendable {
         defer { connection.close() }
         let profile = try connection.firstProfile()
         let status = database.pipeline.status
-        guard !isOver.load(ordering: .relaxed), profile.storeID == status.storeID else { return }
-        let mayWriteAgain = profile.successor != .none && !profile.hasGivenWay
-        guard profile.standbyID == .none || mayWriteAgain else { return end(at: address) }
-        // The former primary is to follow this one, and copies what it finds here.
-        guard Timeline(of: status.applied) >= timeline else { return }
+        guard !isOver.load(ordering: .relaxed), let storeID = status.storeID else { return }
         let addresses = ownAddress.map { [$0] } ?? status.members.map(\.backupAddress)
-        connection.send(
-            StandbyMessage.supersede(Supersession(of: profile.storeID, by: timeline, at: addresses)).encode())
+        switch FencingStep(meeting: profile, by: timeline, of: storeID, at: status.applied, addresses: addresses) {
+        case .wait: break
+        case .tell(let supersession): connection.send(StandbyMessage.supersede(supersession).encode())
+        case .end: end(at: address)
+        }
     }
 
     private func end(at address: String) {

@@ -28,9 +28,9 @@ extension DatabaseFactories {
                 "this server has stepped down: set \(Settings.standbyOf.name)=\(addresses.joined(separator: ",")), so that it stays a standby if it loses its files"
             )
         }
-        if record.succession != nil {
+        if let succession = record.succession {
             try MemberRemains(beside: location, try configuration.storeFileSystem(), Store.Options(configuration))
-                .settle()
+                .settle(afterDisaster: succession.timeline != nil) { logger.warning($0) }
         }
         let home = try StandbyDatabase(
             at: location, try configuration.storeFileSystem(), Store.Options(configuration), of: primary
@@ -118,7 +118,7 @@ extension Configuration {
         if isMember, standing?.succession == nil { try requireNoMemberState(layout) }
         if let standing { return standing }
         var record = StandbyRecord(id: .random())
-        record.unproven = try layout.databasesWithStores()
+        record.unproven = Set(try layout.databasesWithStores(POSIXFileSystem()))
         return record
     }
 
@@ -184,15 +184,6 @@ extension Configuration {
             .configuration,
             "\(Settings.standbyOf.name): all data would cross the network in plain text. Name the primary's secret with \(Settings.standbySecretFile.name), or accept that with \(Settings.standbyPlainText.name)=true"
         )
-    }
-}
-
-extension InstallationLayout {
-    func databasesWithStores() throws(GraphError) -> Set<DatabaseID> {
-        let disk = POSIXFileSystem()
-        let names = disk.exists(directory) ? try translatingErrors(of: disk.list(directory)) : []
-        let created = names.compactMap { UInt32($0) }.map { DatabaseID(UInt64($0)) }
-        return Set(([.default, .system] + created).filter { Store.exists(path(of: $0)) })
     }
 }
 

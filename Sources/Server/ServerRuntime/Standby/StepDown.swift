@@ -62,8 +62,7 @@ final class StepDown: Sendable {
     /// - Parameter ownAddress: that of a single server's backup service.
     func watchFormerPrimary(ownAddress: String?) {
         let location = configuration.path(Settings.location)
-        guard let record = try? SideFile.read(beside: location), let timeline = record.timeline,
-            record.isPromoted, !record.isFormerPrimaryFenced,
+        guard let record = try? SideFile.read(beside: location), let timeline = record.timelineToTell,
             case let addresses = record.addresses(configured: configuration.configuredPrimary), !addresses.isEmpty
         else { return }
         do throws(GraphError) {
@@ -103,7 +102,9 @@ final class StepDown: Sendable {
     }
 
     private func giveWay(to supersession: Supersession) async throws(GraphError) {
-        if let standby = database.context.databases.ofStandby { return try await standby.giveUpUndoing() }
+        if let standby = database.context.databases.ofStandby {
+            return try await standby.yield(to: supersession.timeline)
+        }
         // That holds whatever fails below, and ends with a restart.
         database.change { $0.isReadOnly = true }
         guard restart != nil else { throw GraphError(.invalidRequest, "it runs inside a program") }
@@ -123,7 +124,7 @@ final class StepDown: Sendable {
                 .invalidRequest, "this server runs inside a program, and only `martlet server` can be a standby")
         }
         try configuration.requireSettingsOfStandby()
-        try database.context.databases.requireAllOnline()
+        try database.context.databases.catalog.requireAllOnline()
         let dialer = BackupDialer(security: try configuration.securityForPrimary(logger))
         var problems: [String] = []
         for address in succession.addresses {
@@ -166,10 +167,8 @@ final class StepDown: Sendable {
         try isOver.withLock { isOver throws(GraphError) in
             if isOver { return }
             var record = StandbyRecord(id: .random())
-            // At a member the register decides. Started alone, it must neither give way nor take its place back.
-            record.succession = group == nil ? succession : .irrevocable(at: succession.addresses)
-            record.supersededAddresses = configuration.configuredPrimary
-            record.unproven = try layout.databasesWithStores()
+            record.stepDown(for: succession, isMember: group != nil, configured: configuration.configuredPrimary)
+            record.unproven = Set(try layout.databasesWithStores(POSIXFileSystem()))
             _ = try SideFile(record, beside: layout.location)
             isOver = true
             // The one that was promoted has not been able to take its leave.
