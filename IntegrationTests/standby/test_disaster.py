@@ -2,6 +2,7 @@
 
 import contextlib
 import copy
+import shutil
 import signal
 from pathlib import Path
 
@@ -209,10 +210,38 @@ def test_a_user_who_may_only_read_and_write_changes_no_side(start, client):
     far = start(of=near)
     assert client.count(far) == client.count(far, user="ann") == 1
     succession = {"successor": standby_of(far)["id"], "addresses": f"127.0.0.1:{far.backup}"}
-    requests = [(near, action, succession) for action in ["check-step-down", "step-down", "give-way"]]
+    requests = [
+        (near, action, succession) for action in ["check-step-down", "confirm-positions", "step-down", "give-way"]
+    ]
     requests += [(far, "promote", {occasion: True}) for occasion in ["disaster", "detach", "switch", "undo"]]
     for server, action, body in requests:
         with contextlib.closing(Connection(server.http, basic("ann", PASSWORD))) as connection:
             assert connection.ask(f"/db/manage/server/ha/{action}", body)[0] == 403, (action, body)
     client.add(near)
     assert client.count(far) == 2
+
+
+def test_a_promotion_names_a_database_whose_copy_had_not_come(start, client):
+    near = start(Instance, PLAIN)
+    client.run(near, "CREATE DATABASE sales", "system")
+    client.add(near, 1)
+    far = start(StandbyMembers, of=near)
+    assert [client.count(member, "sales") for member in far] == [0, 0, 0]
+    far.cut()
+    for member in far:
+        member.end()
+        shutil.rmtree(member.store + ".databases/2")
+    for member in far:
+        member.start()
+    until("it has a leader", far.leader)
+    assert "the standby had no copy of sales yet" in promote(far)
+
+    client.bookmarks = []
+    client.run(far[0], "CREATE OR REPLACE DATABASE sales", "system")
+    client.add(far[0], 2, "sales")
+    assert [client.count(far[1], name) for name in ["neo4j", "sales"]] == [1, 2]
+
+    far.heal()
+    until("the former primary is a standby", lambda: standby_of(near))
+    until_well(near)
+    assert client.count(near, "sales") == 2
