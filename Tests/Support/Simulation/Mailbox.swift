@@ -1,16 +1,18 @@
-import GraphModel
-import Replication
+package import GraphModel
+package import Replication
 import Synchronization
 
 /// Work that waits for a node's engine.
-final class Mailbox: Sendable {
-    typealias Work = @Sendable (MemberEngine, Instant) -> Void
+package final class Mailbox: Sendable {
+    package typealias Work = @Sendable (MemberEngine, Instant) -> Void
     // A closure that is itself the state of a mutex is wrapped anew by every access.
     private struct Letter { let work: Work }
     private let letters = Mutex<[Letter]>([])
     private let failure = Mutex<GraphError?>(nil)
 
-    var put: @Sendable (@escaping Work) -> Void {
+    package init() {}
+
+    package var put: @Sendable (@escaping Work) -> Void {
         { [self] work in letters.withLock { $0.append(Letter(work: work)) } }
     }
 
@@ -24,7 +26,7 @@ final class Mailbox: Sendable {
         }
     }
 
-    func take() -> [Work] {
+    package func take() -> [Work] {
         letters.withLock { letters in
             defer { letters = [] }
             return letters.map(\.work)

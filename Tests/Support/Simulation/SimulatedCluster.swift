@@ -11,7 +11,7 @@ package final class SimulatedCluster {
     package let schedule: Schedule
     var random: SeededGenerator
     package private(set) var now: UInt64 = 0
-    private var events = EventQueue()
+    private var events = EventQueue<SimulationEvent>()
     var network = VirtualNetwork()
     var nodes: [SimulatedNode] = []
     var addresses: [String: Int] = [:]

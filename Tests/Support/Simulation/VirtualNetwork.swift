@@ -1,7 +1,7 @@
-import TestSupport
+package import TestSupport
 
 /// Which messages arrive, and when. Nodes are numbers; a node may have several addresses.
-struct VirtualNetwork {
+package struct VirtualNetwork {
     /// Messages from the first to the second get lost.
     private var blocked: Set<[Int]> = []
     /// For two members whose connection was reset, until when what arrives was sent on the old one.
@@ -12,13 +12,15 @@ struct VirtualNetwork {
     var crossedLinks: [Int: [String: String]] = [:]
     /// Nanoseconds that every message to or from a node takes in addition.
     var distances: [Int: UInt64] = [:]
-    var lossPercent: UInt64 = 0
-    var duplicatePercent: UInt64 = 0
-    var delayMaximumMicroseconds: UInt64 = 800
+    package var lossPercent: UInt64 = 0
+    package var duplicatePercent: UInt64 = 0
+    package var delayMaximumMicroseconds: UInt64 = 800
 
-    mutating func block(_ source: Int, _ target: Int) { blocked.insert([source, target]) }
-    mutating func unblock(_ source: Int, _ target: Int) { blocked.remove([source, target]) }
-    mutating func heal() {
+    package init() {}
+
+    package mutating func block(_ source: Int, _ target: Int) { blocked.insert([source, target]) }
+    package mutating func unblock(_ source: Int, _ target: Int) { blocked.remove([source, target]) }
+    package mutating func heal() {
         blocked.removeAll()
         staleNames = [:]
         distances = [:]
@@ -35,10 +37,10 @@ struct VirtualNetwork {
         !resetUntil.isEmpty && now <= resetUntil[[a, b]] ?? 0
     }
 
-    func isBlocked(_ source: Int, _ target: Int) -> Bool { blocked.contains([source, target]) }
+    package func isBlocked(_ source: Int, _ target: Int) -> Bool { blocked.contains([source, target]) }
 
     /// Delays, in nanoseconds, of each copy that arrives; independent, so messages overtake one another.
-    func delays(_ source: Int, _ target: Int, _ random: inout SeededGenerator) -> [UInt64] {
+    package func delays(_ source: Int, _ target: Int, _ random: inout SeededGenerator) -> [UInt64] {
         if source == target { return [20_000] }
         if isBlocked(source, target) || random.below(100) < lossPercent { return [] }
         var delays = [100_000 + random.below(delayMaximumMicroseconds) * 1000]

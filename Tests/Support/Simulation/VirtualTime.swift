@@ -1,10 +1,10 @@
 import Replication
 
 /// Pending events in order of time, then of being scheduled.
-struct EventQueue {
-    struct Entry {
-        let at: UInt64
-        let event: SimulationEvent
+package struct EventQueue<Event> {
+    package struct Entry {
+        package let at: UInt64
+        package let event: Event
     }
 
     /// An entry of the heap. It holds no reference, so comparing and moving it is cheap.
@@ -15,14 +15,16 @@ struct EventQueue {
     }
 
     private var heap: [Key] = []
-    private var slots: [SimulationEvent?] = []
+    private var slots: [Event?] = []
     private var freeSlots: [Int] = []
     private var sequence: UInt64 = 0
 
-    var isEmpty: Bool { heap.isEmpty }
-    var nextAt: UInt64? { heap.first?.at }
+    package init() {}
 
-    mutating func schedule(_ event: SimulationEvent, at time: UInt64) {
+    var isEmpty: Bool { heap.isEmpty }
+    package var nextAt: UInt64? { heap.first?.at }
+
+    package mutating func schedule(_ event: Event, at time: UInt64) {
         sequence += 1
         let slot = freeSlots.popLast() ?? slots.count
         if slot == slots.count { slots.append(event) } else { slots[slot] = event }
@@ -36,7 +38,7 @@ struct EventQueue {
         }
     }
 
-    mutating func next() -> Entry? {
+    package mutating func next() -> Entry? {
         guard let first = heap.first, let event = slots[first.slot].take() else { return nil }
         freeSlots.append(first.slot)
         removeFirstKey()
