@@ -15,6 +15,7 @@ import service
 from common import CHEAP, PASSWORD, Load, martlet, outcome, status, succeeds
 from harness import PROGRAM, Members, free_ports, until
 from harness.shared import SHARED, missing
+from harness.standbys import StandbyMembers
 
 RELEASED = SHARED / "released/65266ee5/martlet.xz"
 DATABASES = {"neo4j": None, "sales": "", "placed": "TOPOLOGY 2 PRIMARIES 1 SECONDARY"}
@@ -53,18 +54,23 @@ class Managed:
 
 
 @contextlib.contextmanager
-def managed(directory, program=PROGRAM):
-    with Members(program, str(directory), CHEAP, PASSWORD) as members:
+def serviced(members, directory):
+    for member in members:
+        Path(member.directory, "pid").write_text(str(member.process.pid))
+    try:
+        yield Managed(members, directory)
+    finally:
         for member in members:
-            Path(member.directory, "pid").write_text(str(member.process.pid))
-        try:
-            for name, topology in DATABASES.items():
-                if topology is not None:
-                    members.master().connect().rows(f"CREATE DATABASE {name} {topology} WAIT")
-            yield Managed(members, directory)
-        finally:
-            for member in members:
-                service.end(Path(member.directory), signal.SIGKILL)
+            service.end(Path(member.directory), signal.SIGKILL)
+
+
+@contextlib.contextmanager
+def managed(directory, program=PROGRAM):
+    with Members(program, str(directory), CHEAP, PASSWORD) as members, serviced(members, directory) as running:
+        for name, topology in DATABASES.items():
+            if topology is not None:
+                members.master().connect().rows(f"CREATE DATABASE {name} {topology} WAIT")
+        yield running
 
 
 @pytest.fixture
@@ -94,6 +100,26 @@ def test_clients_do_not_fail_and_the_master_comes_last(cluster):
     assert "member 2: would run the command with MEMBER_HOST=127.0.0.1 MEMBER_ID=2" in plan
     assert "done: 0 member(s)" in succeeds(cluster.roll("--expect-version", status(cluster.members[0])["version"]))
     assert len(cluster.calls()) == 3
+
+
+def test_a_standby_is_restarted_with_its_leader_last(tmp_path):
+    with Members(PROGRAM, str(tmp_path), CHEAP, PASSWORD) as near:
+        near.master().connect().rows("CREATE DATABASE sales WAIT")
+        with StandbyMembers(near, str(tmp_path / "far"), CHEAP) as far, serviced(far, tmp_path / "far") as standby:
+            until("it is whole", lambda: outcome(standby.roll("--dry-run"))[0] == 0)
+            leader = far.leader().settings["ha.server_id"]
+            before = standby.pids()
+            with Load(near, ["neo4j", "sales"]):
+                assert "done: 3 member(s)" in succeeds(standby.roll())
+            assert standby.calls() == sorted({1, 2, 3} - {leader}) + [leader]
+            assert set(before).isdisjoint(standby.pids())
+            assert all(status(member)["readable"] for member in far)
+
+            far.cut()
+            until("it misses its primary", lambda: status(far.leader())["problem"])
+            code, output = outcome(standby.roll("--timeout", 1))
+            assert code == 1 and "no member of the primary can be followed" in output
+            assert len(standby.calls()) == 3
 
 
 def test_it_stops_at_the_first_failure_and_touches_no_other(cluster):

@@ -101,6 +101,26 @@ def _link_to(
     return distances, settings, members[0].password
 
 
+def _status(server: Instance) -> dict[str, Any]:
+    """Its `/hastatus`; empty while it does not say."""
+    with contextlib.closing(server.connect()) as connection:
+        code, text = connection.ask("/hastatus")
+    return json.loads(text) if code == 200 else {}
+
+
+def followed(server: Instance) -> dict[str, dict[str, Any]]:
+    """What a standby, or a member of one, says of each database."""
+    return {one["name"]: one for one in (_status(server).get("standby") or {}).get("databases", [])}
+
+
+def until_following(server: Instance, *names: str) -> None:
+    def follows() -> bool:
+        known = followed(server)
+        return all(known.get(name, {}).get("state") == "following" for name in names)
+
+    until(f"the standby follows {names}", follows)
+
+
 class Standby(Instance):
     """Follows a primary through one `Distance` for each member. Its clients log in if those of the primary do."""
 
@@ -117,20 +137,13 @@ class Standby(Instance):
         self.password = password
 
     def status(self) -> dict[str, Any]:
-        """Its `/hastatus`; empty while it does not say."""
-        with contextlib.closing(self.connect()) as connection:
-            code, text = connection.ask("/hastatus")
-        return json.loads(text) if code == 200 else {}
+        return _status(self)
 
     def databases(self) -> dict[str, dict[str, Any]]:
-        return {one["name"]: one for one in (self.status().get("standby") or {}).get("databases", [])}
+        return followed(self)
 
     def until_following(self, *names: str) -> None:
-        def follows() -> bool:
-            known = self.databases()
-            return all(known.get(name, {}).get("state") == "following" for name in names)
-
-        until(f"the standby follows {names}", follows)
+        until_following(self, *names)
 
     def cut(self) -> None:
         for distance in self.distances:
@@ -188,9 +201,7 @@ class StandbyMembers(Members):
 
     def leader(self) -> Instance:
         def leads(member: Instance) -> bool:
-            with contextlib.closing(member.connect()) as connection:
-                code, text = connection.ask("/hastatus")
-            standby = json.loads(text).get("standby") if code == 200 else None
+            standby = _status(member).get("standby")
             return bool(standby and standby["leader"] == member.settings["ha.server_id"])
 
         leader: Instance = until("one leads", lambda: [member for member in self if leads(member)])[0]

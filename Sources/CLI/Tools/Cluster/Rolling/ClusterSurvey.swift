@@ -8,6 +8,7 @@ struct ClusterSurvey {
     /// One member's copy of a database.
     struct Copy {
         let name: String
+        /// In a standby its leader.
         let master: Int64?
         let voters: [Int64]
         let isPrimary: Bool
@@ -24,11 +25,18 @@ struct ClusterSurvey {
         members = try await ClusterTool.view(from: client)
         var found: [Int64: [Copy]] = [:]
         for member in members where member.status != nil {
+            if let id = member.id, case .list(let list)? = ClusterTool.member(member["standby"], "databases") {
+                let leader = ClusterTool.number(ClusterTool.member(member["standby"], "leader"))
+                found[id] = list.elements.map { Copy(followed: $0, leader: leader) }
+                continue
+            }
             let answer = try? await client.request("GET", member.address, "/dbms/cluster/status")
             if let id = member.id, case .list(let list)? = answer?.json { found[id] = list.elements.map(Copy.init) }
         }
         copies = found
     }
+
+    var isOfStandby: Bool { members.contains(where: \.isStandby) }
 
     func member(_ id: Int64) -> View? { members.first { $0.id == id } }
 
@@ -124,6 +132,15 @@ struct ClusterSurvey {
 }
 
 extension ClusterSurvey.Copy {
+    fileprivate init(followed entry: Value, leader: Int64?) {
+        name = ClusterTool.text(ClusterTool.member(entry, "name"))
+        master = leader
+        voters = []
+        isPrimary = false
+        isReadable = ClusterTool.member(entry, "state") == .string("following")
+        applied = ClusterTool.number(ClusterTool.member(entry, "received_tx")) ?? 0
+    }
+
     fileprivate init(_ entry: Value) {
         let status = ClusterTool.member(entry, "databaseStatus")
         name = ClusterTool.text(ClusterTool.member(entry, "databaseName"))

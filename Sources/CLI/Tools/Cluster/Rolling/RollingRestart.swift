@@ -13,6 +13,8 @@ internal import Transport
 ///
 /// So at most one member is away. After an interruption the record names the only one that may be, and the next run brings that one
 /// back before it touches another.
+///
+/// In a standby the leader comes last, and a member counts once it follows in all databases. No drain outlasts a restart there.
 package struct RollingRestart {
     package struct Options {
         package var command: String
@@ -48,17 +50,14 @@ package struct RollingRestart {
         guard members.contains(where: { $0.string("mode") == "HA" }) else {
             throw GraphError(.configuration, "this server is not in a cluster: stop it, and start it again")
         }
-        if members.contains(where: \.isStandby) {
-            throw GraphError(
-                .configuration,
-                "this is a standby: restart one member at a time, each once `martlet cluster status --check` passes")
-        }
         guard let storeID = members.lazy.compactMap({ $0.string("store_id") }).first else {
             throw GraphError(.unavailable, "no member has a store yet: see martlet cluster status")
         }
         // The member that the user has named will be away, too.
         let client = given.including(members.map(\.address))
-        let record = try RunRecord(ofCluster: storeID)
+        // A standby has the store of its primary.
+        let standbyID = members.lazy.compactMap { ClusterTool.member($0["standby"], "id")?.scalarText }.first
+        let record = try RunRecord(ofCluster: storeID + (standbyID ?? ""))
         let claims = MaintenanceClaims(client, token: record.token)
         let run = RollingRestart(options: options, client: client, record: record, claims: claims, say: say)
         if options.isDryRun { return try await run.showPlan() }
@@ -114,12 +113,14 @@ package struct RollingRestart {
         let ids = open.compactMap(\.id).sorted()
         var outages = ids.flatMap(survey.outages)
         let coordinatorCount = survey.members.map { $0.list("coordinators").count }.max() ?? 0
-        if (1...2).contains(coordinatorCount) { outages.append("\(coordinatorCount) coordinator(s) can spare none") }
+        if (1...2).contains(coordinatorCount), !survey.isOfStandby {
+            outages.append("\(coordinatorCount) coordinator(s) can spare none")
+        }
         guard outages.isEmpty || options.acceptsDowntime else {
             let reasons = outages.joined(separator: "; ")
             throw GraphError(.unavailable, "writes would stop, which --accept-downtime allows: \(reasons)")
         }
-        let master = ClusterTool.master(survey.members)?.id
+        let master = (ClusterTool.master(survey.members) ?? survey.members.first(where: \.leadsStandby))?.id
         return ids.filter { $0 != master } + ids.filter { $0 == master }
     }
 
@@ -181,7 +182,7 @@ package struct RollingRestart {
         }
         try record.note(drained: id)
         do throws(GraphError) {
-            try await drain(id, patience)
+            try await drain(id, isHeld: !before.isOfStandby, patience)
             try await runCommand(for: id, try await untilWhole(patience, sparing: id), patience)
             try await patience.wait(asking: client) { survey in
                 guard let now = await startTime(of: id, survey) else { return "member \(id) does not answer" }
@@ -199,10 +200,10 @@ package struct RollingRestart {
         }
     }
 
-    private func drain(_ id: Int64, _ patience: Patience) async throws(GraphError) {
+    private func drain(_ id: Int64, isHeld: Bool, _ patience: Patience) async throws(GraphError) {
         var kept: [String] = []
         try await patience.repeating { () throws(GraphError) in
-            kept = try await MaintenanceTool.drain(id, isHeld: true, client)
+            kept = try await MaintenanceTool.drain(id, isHeld: isHeld, client)
         }
         if let warning = kept.first {
             guard options.acceptsDowntime else { throw GraphError(.unavailable, warning) }
