@@ -2,12 +2,15 @@
 
 import contextlib
 import json
+import os
+import shutil
+import subprocess
 from pathlib import Path
 from typing import NamedTuple
 
 import martlet
 from harness import PROGRAM, Connection, Instance, Members, basic, free_ports, until
-from harness.standbys import Standby
+from harness.standbys import Standby, StandbyMembers, until_following
 from interfaces import BoltClient
 
 PASSWORD = "matrix password"
@@ -17,6 +20,11 @@ SETTINGS = {
     "martlet.security.password_cost": 10,
     "org.neo4j.server.webserver.https.enabled": "false",
 }
+# Masters stay where they are, so that a test keeps its point.
+CLUSTER_SETTINGS = SETTINGS | {"ha.failback_delay": "1h"}
+# `switch` or `disaster`: the cluster has been a standby, and was promoted so. Its own standby then has three members.
+PAST = os.environ.get("MARTLET_PAST")
+assert PAST in [None, "switch", "disaster"], PAST
 CREATED = "sales"
 # Each has one copy, and they lie at different members. So every member lacks one of them.
 PLACED = ["north", "south"]
@@ -84,9 +92,15 @@ class Deployment:
 
 
 class Cluster(Deployment):
-    # Its standby and the address of that, once a test has needed one.
+    # Its standby, the server of that which clients ask, and its address, once a test has needed one.
     follower = None
+    asked_follower = None
     standby = None
+
+    def until_placed(self):
+        """After a promotion, each member has every database at first."""
+        holders = lambda name: [address for address in self.addresses if self._says(address, name, "available")]
+        until("each has one copy", lambda: all(len(holders(name)) == 1 for name in PLACED))
 
     def until_users_are_at(self, address):
         operator = self.operator(address, "system")
@@ -128,28 +142,69 @@ def alone(directory):
     assert server.process.returncode == 0, server.log()
 
 
+def _promote(far, *words):
+    login = dict(zip(["NEO4J_USERNAME", "NEO4J_PASSWORD"], ADMIN, strict=True))
+    command = [PROGRAM, "cluster", "promote", "--from", f"127.0.0.1:{far[0].http}", *words]
+    # It is refused while the standby still copies, or the primary still answers.
+    until("it is promoted", lambda: subprocess.run(command, env=os.environ | login).returncode == 0)
+
+
+@contextlib.contextmanager
+def _successor(near, directory):
+    """A standby of that cluster, with other ids, which takes its place."""
+    settings = CLUSTER_SETTINGS | {"ha.standby_name": "successor"}
+    far = StandbyMembers(near, str(directory), settings, first_id=11)
+    # By that the former primary follows it.
+    shutil.copy(near.secret, far.secret)
+    with far:
+        for member in far:
+            until_following(member, "neo4j", CREATED, *PLACED)
+        if PAST == "switch":
+            _promote(far, "--switch", "--primary", f"127.0.0.1:{near[0].http}")
+        else:
+            far.cut()
+            _promote(far)
+            far.heal()
+            until("they have met", lambda: all("has stepped down" in member.log() for member in far))
+        for member in near:
+            member.end()
+        yield far.whole()
+
+
+def _create_databases(members):
+    with contextlib.closing(Deployment([Address.of(member) for member in members], [])) as deployment:
+        placed = [f"CREATE DATABASE {name} TOPOLOGY 1 PRIMARY" for name in PLACED]
+        deployment.administer(f"CREATE DATABASE {CREATED}", *placed)
+
+
 @contextlib.contextmanager
 def cluster(directory):
-    # Masters stay where they are, so that a test keeps its point.
-    with Members(PROGRAM, str(directory), SETTINGS | {"ha.failback_delay": "1h"}, PASSWORD) as members:
+    with contextlib.ExitStack() as stack:
+        members = stack.enter_context(Members(PROGRAM, str(directory), CLUSTER_SETTINGS, PASSWORD))
+        _create_databases(members)
+        if PAST:
+            members = stack.enter_context(_successor(members, directory / "successor"))
         audit_logs = [member.store + ".audit.jsonl" for member in members]
         with contextlib.closing(Cluster([Address.of(member) for member in members], audit_logs)) as deployment:
             deployment.secret_file = members.secret
             deployment.members = members
-            placed = [f"CREATE DATABASE {name} TOPOLOGY 1 PRIMARY" for name in PLACED]
-            deployment.administer(f"CREATE DATABASE {CREATED}", *placed)
+            deployment.until_placed()
             yield deployment
         assert all(member.process.poll() is None for member in members), [member.log() for member in members]
 
 
 @contextlib.contextmanager
 def standby(directory, cluster):
-    with Standby(cluster.members, str(directory), SETTINGS) as server:
-        server.until_following("neo4j", CREATED, *PLACED)
+    """In a standby of several members, clients ask one that follows another."""
+    with (StandbyMembers if PAST else Standby)(cluster.members, str(directory), SETTINGS) as follower:
+        server = next(member for member in follower if member is not follower.leader()) if PAST else follower
+        until_following(server, "neo4j", CREATED, *PLACED)
         cluster.standby = Address.of(server)
-        cluster.follower = server
+        cluster.follower = follower
+        cluster.asked_follower = server
         cluster.audit_logs.append(Path(server.store + ".audit.jsonl"))
         yield cluster
+        server.end()
     assert server.process.returncode == 0, server.log()
 
 

@@ -3,6 +3,7 @@
 from deployments import CREATED
 from handle import WRITES, promise, refused
 from harness import until
+from harness.standbys import followed
 from interfaces import CLIENTS
 from test_changes import CHANGES
 from test_limits import TIMED_OUT
@@ -91,4 +92,4 @@ def test_a_bookmark_leads_to_a_database_that_a_standby_has_not_heard_of(handle):
         reader.close()
         deployment.follower.heal()
         deployment.administer(f"DROP DATABASE {name} IF EXISTS DESTROY DATA")
-        until("it is gone at the standby", lambda: name not in deployment.follower.databases())
+        until("it is gone at the standby", lambda: name not in followed(deployment.asked_follower))
