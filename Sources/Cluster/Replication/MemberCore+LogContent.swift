@@ -12,7 +12,7 @@ extension LogContent {
         case .capturedChanges: 4
         case .schemaVariants, .segmentFormat3: 5
         case .analyzerVersions, .databases, .roles: 6
-        case .aliases, .extremeInstants: 7
+        case .aliases, .extremeInstants, .migration: 7
         }
     }
 }
@@ -88,6 +88,7 @@ extension MemberCore {
                 case .aliases: (.unsupportedAdministration, "a database cannot have an alias, nor a privilege a date")
                 case .extremeInstants:
                     (.invalidRequest, "a date-time whose year in UTC has ten digits cannot be stored")
+                case .migration: (.invalidRequest, "neither a database nor a password can be taken from Neo4j")
                 case .analyzerVersions: (.invalidRequest, "a full-text index with this analyzer cannot be created")
                 default: (.invalidRequest, "a VECTOR value, or this kind of index or constraint, cannot be stored")
                 }

@@ -75,7 +75,7 @@ package struct ChangeCheck {
         case .createManualIndex(let index): return lack(ofFilling: index)
         case .addToManualIndex(let id, _, _, _), .removeFromManualIndex(let id, _, _, _):
             return lack(ofFilling: transaction.currentSchema.manualIndex(id))
-        case .dropManualIndex, .setAutoIndexing: return lack(ofFilling: nil)
+        case .dropManualIndex, .setAutoIndexing, .setMigration: return lack(ofFilling: nil)
         // Only commands make these, and what a command needs is known before it runs.
         case .setAccount, .dropAccount, .setRole, .dropRole, .setCaptureMode, .setDatabase, .forgetDatabase,
             .setStoreRole:

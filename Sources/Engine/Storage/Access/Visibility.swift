@@ -22,6 +22,7 @@ final class Visibility {
     private let nodeIDEnd: UInt64
     private let relationshipIDEnd: UInt64
     private let hasChangedNodes: Bool
+    private let hasReusedRelationshipIDs: Bool
     private var nodes: KindTable
     private let relationships: KindTable
     /// A direct-mapped cache of the base's label sets.
@@ -67,6 +68,7 @@ final class Visibility {
         nodeIDEnd = state.nextNodeID
         relationshipIDEnd = state.nextRelationshipID
         hasChangedNodes = state.view.hasNodes
+        hasReusedRelationshipIDs = state.view.hasReusedRelationshipIDs
         nodes = KindTable(rights, .node, in: state)
         labelSets = .allocate(capacity: Self.labelSetCount)
         labelSets.initialize(repeating: KnownLabelSet())
@@ -241,9 +243,9 @@ final class Visibility {
 
     /// Whether the type alone tells that it is visible. That is much less to read than its nodes.
     private func showsByType(_ id: UInt64) -> Bool {
-        guard survey != nil, let (segment, slot) = base.relationship(id), let type = segment.type(slot) else {
-            return false
-        }
+        guard survey != nil, !hasReusedRelationshipIDs, let (segment, slot) = base.relationship(id),
+            let type = segment.type(slot)
+        else { return false }
         return !typesAtHidden.meets(TypeMask(type: type)) && relationships.visibility(of: kind(ofType: type)) == .yes
     }
 

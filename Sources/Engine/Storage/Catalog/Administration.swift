@@ -42,7 +42,7 @@ extension Command {
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
             .setAutoIndexing, .setCaptureMode, .createToken, .createNode, .deleteNode, .createRelationship,
             .deleteRelationship, .setNodeProperty, .setRelationshipProperty, .addLabel, .removeLabel, .addToManualIndex,
-            .removeFromManualIndex, .noteRequest, .compareGraphs, .noteChanges:
+            .removeFromManualIndex, .noteRequest, .compareGraphs, .noteChanges, .setMigration:
             false
         }
     }

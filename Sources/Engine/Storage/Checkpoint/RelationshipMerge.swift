@@ -22,11 +22,15 @@ struct RelationshipMerge: RangeMerge {
         let (view, transaction) = (context.view, context.transaction.rawValue)
         var versions: [EntityVersion] = []
         let layers = Array(view.layers.reversed())
+        let hasReusedIDs = view.hasReusedRelationshipIDs
         created.reserveCapacity(ids.count)
         for id in ids {
             for layer in layers { layer.relationships.prefetch(id + Self.lookAhead) }
             let (slot, record) = (Int(id - firstID), view.relationship(id, at: transaction))
-            let existed = old?.exists(slot) ?? false
+            let isReplaced =
+                hasReusedIDs && record != nil
+                && layers.contains { $0.relationship(id, at: transaction)?.pointee.createdBy ?? 0 > 0 }
+            let existed = old?.exists(slot) == true && !isReplaced
             occupancy.add(slot: slot, existed: existed, exists: record != nil)
             if let record, !existed { created.append(record) }
             versions.removeAll(keepingCapacity: true)

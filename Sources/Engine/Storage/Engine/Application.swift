@@ -187,11 +187,11 @@ struct Application {
         try requireBelowLimit(id)
         try requireNode(record.start.rawValue, transaction)
         try requireNode(record.end.rawValue, transaction)
-        let isFresh = id >= nextRelationshipID
-        guard isFresh || (view.relationship(id, at: transaction) == nil && overlay.relationship(id) == nil) else {
+        let isReused = id < nextRelationshipID && view.hasUsed(relationshipID: id)
+        if isReused, !view.schema.schema.isMigrating || view.relationship(id, at: transaction) != nil {
             throw GraphError(.corrupt, "relationship \(id) exists already")
         }
-        overlay.addRelationship(record, transactionID: transaction, properties: properties)
+        overlay.addRelationship(record, transactionID: transaction, properties: properties, isReused: isReused)
         counts.relationships += 1
         counts.add(1, type: record.type)
         nextRelationshipID = max(nextRelationshipID, id + 1)
@@ -238,7 +238,7 @@ struct Application {
             }
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
             .setAutoIndexing, .setAccount, .dropAccount, .setCaptureMode, .setDatabase, .forgetDatabase, .setStoreRole,
-            .setRole, .dropRole:
+            .setRole, .dropRole, .setMigration:
             try applySchema(command, transaction)
         case .addToManualIndex(let index, let id, let key, let value):
             try changeManualIndex(index, id, key, value, isAddition: true, transaction)

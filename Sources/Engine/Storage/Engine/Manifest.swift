@@ -11,15 +11,16 @@ internal import Security
 struct Manifest: Sendable {
     static let fileName = "manifest"
     static let magic: [UInt8] = Array("MMAN".utf8)
-    static let formatVersion: UInt16 = 11
+    static let formatVersion: UInt16 = 12
     /// The oldest version that can still be read. Version 1 has no schema, version 2 no named indexes, version 3 no
     /// requests, version 4 no users, version 5 no capture of changes, version 6 no segments of format 3,
     /// version 7 no versions of analyzers, version 8 no catalog, version 9 no custom roles, version 10 no aliases
-    /// and no dates in privileges.
+    /// and no dates in privileges, version 11 no migration and no hashes of Neo4j.
     static let oldestFormatVersion: UInt16 = 1
 
     /// The oldest version that can hold this manifest, so that older programs can read it for as long as possible.
     private var neededVersion: UInt16 {
+        if schema.hasMigrationContent { return 12 }
         if schema.catalog.hasAliases || schema.accounts.roles.hasTemporalRules { return 11 }
         if !schema.accounts.roles.stored.isEmpty { return 10 }
         if schema.catalog.role != .standard { return 9 }
@@ -131,6 +132,10 @@ struct Manifest: Sendable {
         }
         if version >= 9 { schema.catalog.encode(into: &writer) }
         if version >= 10 { schema.accounts.roles.encode(into: &writer) }
+        if version >= 12 {
+            writer.write(schema.migration != nil)
+            schema.migration?.encode(into: &writer)
+        }
         writer.write(CRC32C.checksum(writer.bytes))
         return writer.bytes
     }
@@ -189,6 +194,7 @@ struct Manifest: Sendable {
             }
             if version >= 9 { schema.catalog = try Catalog(&reader) }
             if version >= 10 { schema.accounts.roles = try CustomRoles(&reader) }
+            if version >= 12, try reader.readBool() { schema.migration = try Migration(&reader) }
             for name in allSegments.map(\.name) where !Self.isSegmentName(name) {
                 throw MalformedBytes(offset: 0, detail: "\"\(name)\" is no name of a segment")
             }

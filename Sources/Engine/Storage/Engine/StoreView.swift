@@ -144,7 +144,7 @@ final class StoreView: Sendable {
 
     func relationship(_ id: UInt64, at transaction: UInt64) -> RelationshipRecord? {
         for layer in uncountedLayers {
-            guard let entry = layer._withUnsafeGuaranteedRef({ $0.relationship(id) }) else { continue }
+            guard let entry = layer._withUnsafeGuaranteedRef({ $0.relationship(id, at: transaction) }) else { continue }
             if entry.pointee.deletedBy.load(ordering: .acquiring) <= transaction { return nil }
             if entry.pointee.createdBy > transaction { return nil }
             if entry.pointee.createdBy > 0 {
@@ -157,12 +157,20 @@ final class StoreView: Sendable {
         return segment.record(slot)
     }
 
-    /// Whether one of the newest `layerCount` overlays has removed this relationship.
+    /// Whether the base or an overlay has a relationship with this id, even a deleted one.
+    func hasUsed(relationshipID id: UInt64) -> Bool {
+        layers.contains { $0.relationship(id) != nil }
+            || base.relationship(id).map { $0.segment.exists($0.slot) } == true
+    }
+
+    /// False only if each relationship whose id the base has is the one in the base, and so has its type.
+    var hasReusedRelationshipIDs: Bool { layers.contains { $0.hasReusedRelationshipIDs } }
+
+    /// Whether one of the newest `layerCount` overlays has removed the relationship that an older one has added.
     func isRemoved(_ id: UInt64, byFirst layerCount: Int, at transaction: UInt64) -> Bool {
         for layer in layers.prefix(layerCount) {
-            if let entry = layer.relationship(id), entry.pointee.deletedBy.load(ordering: .acquiring) <= transaction {
-                return true
-            }
+            guard let oldest = layer.relationship(id, at: 0) else { continue }
+            if oldest.pointee.deletedBy.load(ordering: .acquiring) <= transaction { return true }
         }
         return false
     }

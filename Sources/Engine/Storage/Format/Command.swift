@@ -63,6 +63,8 @@ package enum Command: Sendable, Equatable {
     /// Adds a custom role, or replaces its privileges.
     case setRole(name: String, [Grant])
     case dropRole(name: String)
+    /// It precedes the changes that the migration brings in this transaction.
+    indirect case setMigration(Migration)
 
     package static let provisionalBit: TokenID = 0x8000_0000
 
@@ -78,6 +80,7 @@ package enum Command: Sendable, Equatable {
         case setCaptureMode, noteChanges
         case setDatabase, forgetDatabase, setStoreRole
         case setRole, dropRole
+        case setMigration
     }
 
     package func encode(into writer: inout ByteWriter) {
@@ -185,6 +188,9 @@ package enum Command: Sendable, Equatable {
         case .dropRole(let name):
             tag(.dropRole)
             writer.write(string: name)
+        case .setMigration(let migration):
+            tag(.setMigration)
+            migration.encode(into: &writer)
         }
     }
 
@@ -278,6 +284,7 @@ package enum Command: Sendable, Equatable {
         case .setStoreRole: return .setStoreRole(try StoreRole(&reader))
         case .setRole: return .setRole(name: try reader.readString(), try [Grant](&reader))
         case .dropRole: return .dropRole(name: try reader.readString())
+        case .setMigration: return .setMigration(try Migration(&reader))
         }
     }
 
@@ -310,7 +317,7 @@ package enum Command: Sendable, Equatable {
         case .createToken, .deleteNode, .deleteRelationship, .dropSchemaRule, .setSchemaRuleState, .createManualIndex,
             .dropManualIndex, .addToManualIndex, .removeFromManualIndex, .setAutoIndexing, .noteRequest, .compareGraphs,
             .setAccount, .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole,
-            .setRole, .dropRole:
+            .setRole, .dropRole, .setMigration:
             return self
         case .createNode(let id, let labels, let properties):
             return .createNode(id, labels: labels.map { map(.label, $0) }, properties: keys(properties))

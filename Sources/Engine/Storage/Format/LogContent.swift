@@ -22,6 +22,8 @@ package enum LogContent: Comparable, Sendable {
     case aliases
     /// Date-times for which ``Temporal/isExtremeInstant`` holds.
     case extremeInstants
+    /// A ``Migration``, and passwords that have Neo4j's hash.
+    case migration
 }
 
 extension Value {
@@ -42,6 +44,8 @@ extension Value {
 extension Command {
     var content: LogContent {
         switch self {
+        case .setMigration: .migration
+        case .setAccount(let account) where account.password.isOfNeo4j: .migration
         case .setDatabase(let entry) where !entry.aliases.isEmpty: .aliases
         case .setRole(_, let grants) where grants.contains(where: \.hasTemporalRule): .aliases
         case .setRole, .dropRole: .roles
@@ -64,6 +68,7 @@ extension Command {
 extension Store {
     /// What a program must know to be a member with this store.
     package var content: LogContent {
+        if state.view.schema.schema.hasMigrationContent { return .migration }
         if Catalog(of: self).hasAliases || accounts.roles.hasTemporalRules { return .aliases }
         if !accounts.roles.stored.isEmpty { return .roles }
         if Catalog(of: self).role != .standard { return .databases }

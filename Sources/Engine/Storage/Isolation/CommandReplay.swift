@@ -61,7 +61,7 @@ struct CommandReplay {
                 otherTokenNames: rule.otherTokens.map { new.name(rule.tokenKind, $0) })
         case .dropSchemaRule(let id): try new.dropSchemaRule(id)
         case .setSchemaRuleState, .createManualIndex, .dropManualIndex, .setAutoIndexing, .setAccount, .dropAccount,
-            .setCaptureMode, .setDatabase, .forgetDatabase, .setStoreRole, .setRole, .dropRole:
+            .setCaptureMode, .setDatabase, .forgetDatabase, .setStoreRole, .setRole, .dropRole, .setMigration:
             // These depend on reads of the schema, which are not tracked.
             guard new.view.schema.schema == old.view.schema.schema else { throw Self.misfit }
             var schema = new.currentSchema

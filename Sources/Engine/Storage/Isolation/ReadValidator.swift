@@ -29,7 +29,7 @@ struct ReadValidator {
         case .addToManualIndex, .removeFromManualIndex, .createManualIndex, .dropManualIndex: hasReadNamedIndexes
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .setAutoIndexing, .noteRequest, .compareGraphs,
             .setAccount, .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole,
-            .setRole, .dropRole:
+            .setRole, .dropRole, .setMigration:
             false
         case .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel:

@@ -48,6 +48,8 @@ struct CommandText {
         case .dropAccount(let name): "drop user \(quoted(name))"
         case .setRole(let name, let grants): "set role \(quoted(name)): \(grants.count) privileges"
         case .dropRole(let name): "drop role \(quoted(name))"
+        case .setMigration(let migration):
+            "migration from \(quoted(migration.source)): \(migration.phase.name), at its transaction \(migration.sourceTransactionID)"
         case .setCaptureMode(let mode): "capture changes: \(mode.name)"
         case .setDatabase(let entry):
             "set database \(entry.id.rawValue) \(quoted(entry.name)): \(entry.state)\(entry.isReadOnly ? ", read-only" : "")"

@@ -21,6 +21,7 @@ final class Overlay: @unchecked Sendable {
     /// Whether it has a value that earlier releases cannot read.
     private(set) var hasVectors = false
     private let deletedNodes = Atomic<Bool>(false)
+    private let reusedRelationshipIDs = Atomic<Bool>(false)
     let nodes = IDTable(minimumCapacity: 64)
     let relationships = IDTable(minimumCapacity: 64)
     let nodeMarks = ChangeMarks()
@@ -53,12 +54,24 @@ final class Overlay: @unchecked Sendable {
     @inline(__always)
     var hasDeletedNodes: Bool { deletedNodes.load(ordering: .acquiring) }
 
+    /// Whether a relationship of this overlay has the id of a deleted one, which the base may still have.
+    var hasReusedRelationshipIDs: Bool { reusedRelationshipIDs.load(ordering: .acquiring) }
+
     func node(_ id: UInt64) -> UnsafeMutablePointer<NodeEntry>? {
         nodes.find(id).flatMap { UnsafeMutablePointer(bitPattern: $0) }
     }
 
+    /// The newest entry with this id.
     func relationship(_ id: UInt64) -> UnsafeMutablePointer<RelationshipEntry>? {
         relationships.find(id).flatMap { UnsafeMutablePointer(bitPattern: $0) }
+    }
+
+    /// The newest entry with this id that a snapshot may know; else the oldest.
+    @inline(__always)
+    func relationship(_ id: UInt64, at transactionID: UInt64) -> UnsafeMutablePointer<RelationshipEntry>? {
+        guard var entry = relationship(id) else { return nil }
+        while entry.pointee.createdBy > transactionID, let earlier = entry.pointee.earlier { entry = earlier }
+        return entry
     }
 
     /// The version of a node in a snapshot; nil when the overlay has none. The caller must keep the overlay.
@@ -70,7 +83,7 @@ final class Overlay: @unchecked Sendable {
     /// The same for a relationship.
     @inline(__always)
     func version(ofRelationship id: UInt64, at transactionID: UInt64) -> EntityVersion? {
-        relationship(id)?.pointee.version(at: transactionID)
+        relationship(id, at: transactionID)?.pointee.version(at: transactionID)
     }
 
     /// Calls `body` with the position of each entity of which the overlay may have changed a label or a property.
@@ -225,7 +238,13 @@ final class Overlay: @unchecked Sendable {
         return EntityVersion(transactionID, isPartial: true, labels: labelSet, capacity: capacity, in: &arena)
     }
 
-    func addRelationship(_ record: RelationshipRecord, transactionID: UInt64, properties: EncodedProperties) {
+    /// - Parameter isReused: whether this overlay, an older one or the base has a deleted relationship with the same id.
+    func addRelationship(
+        _ record: RelationshipRecord, transactionID: UInt64, properties: EncodedProperties, isReused: Bool
+    ) {
+        let earlier = isReused ? relationship(record.id.rawValue) : nil
+        invariant(earlier?.pointee.deletedBy.load(ordering: .relaxed) != .max, "two relationships have one id")
+        if isReused { reusedRelationshipIDs.store(true, ordering: .releasing) }
         func edge(_ neighbour: NodeID) -> AddedEdge {
             AddedEdge(
                 neighbour: neighbour.rawValue, relationship: record.id.rawValue, createdBy: transactionID,
@@ -236,9 +255,11 @@ final class Overlay: @unchecked Sendable {
         let incomingIndex = end.pointee.incoming.added.append(edge(record.start), in: &arena)
         let entry = arena.make(
             RelationshipEntry(
-                id: record.id.rawValue, start: record.start.rawValue, end: record.end.rawValue, type: record.type,
-                createdBy: transactionID, outgoingIndex: outgoingIndex, incomingIndex: incomingIndex))
-        if properties.count > 0 {
+                earlierAddress: UInt(bitPattern: earlier), start: record.start.rawValue, end: record.end.rawValue,
+                type: record.type, createdBy: transactionID, outgoingIndex: outgoingIndex, incomingIndex: incomingIndex)
+        )
+        // An empty version hides the properties of the deleted one.
+        if properties.count > 0 || isReused {
             var version = EntityVersion(transactionID, capacity: properties.count, in: &arena)
             for property in properties { set(property, in: &version) }
             entry.pointee.newestVersion.store(version.address, ordering: .releasing)
@@ -270,7 +291,7 @@ final class Overlay: @unchecked Sendable {
         if let entry = relationship(record.id.rawValue) { return entry }
         let entry = arena.make(
             RelationshipEntry(
-                id: record.id.rawValue, start: record.start.rawValue, end: record.end.rawValue, type: record.type,
+                earlierAddress: 0, start: record.start.rawValue, end: record.end.rawValue, type: record.type,
                 createdBy: 0, outgoingIndex: -1, incomingIndex: -1))
         relationships.insert(record.id.rawValue, UInt(bitPattern: entry))
         return entry

@@ -75,8 +75,12 @@ struct NodeDelta: ~Copyable {
 }
 
 /// One relationship that was created, changed or deleted in an overlay.
+///
+/// During a ``Migration`` the id of a deleted relationship may be given to another one. Each has an entry, and the overlay's
+/// table leads to the newest.
 struct RelationshipEntry: ~Copyable {
-    let id: UInt64
+    /// The address of the entry of the relationship that had this id before; 0 when this overlay has none.
+    let earlierAddress: UInt
     let start: UInt64
     let end: UInt64
     let type: TokenID
@@ -88,6 +92,9 @@ struct RelationshipEntry: ~Copyable {
     /// The transaction that deleted the relationship; `UInt64.max` while it exists.
     let deletedBy = Atomic<UInt64>(.max)
     let newestVersion = Atomic<UInt>(0)
+
+    @inline(__always)
+    var earlier: UnsafeMutablePointer<RelationshipEntry>? { UnsafeMutablePointer(bitPattern: earlierAddress) }
 
     @inline(__always)
     func version(at transactionID: UInt64) -> EntityVersion? {

@@ -7,7 +7,7 @@ extension Command {
         switch self {
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
             .setAutoIndexing, .setAccount, .dropAccount, .setCaptureMode, .setDatabase, .forgetDatabase, .setStoreRole,
-            .setRole, .dropRole:
+            .setRole, .dropRole, .setMigration:
             true
         case .createToken, .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel, .addToManualIndex, .removeFromManualIndex, .noteRequest,
@@ -39,6 +39,8 @@ struct Schema: Sendable, Equatable {
     var accounts = Accounts()
     var capture = ChangeCapture()
     var catalog: Catalog = Catalog()
+    /// The last one, also when it has ended.
+    var migration: Migration?
 
     init() {}
 
@@ -128,6 +130,7 @@ struct Schema: Sendable, Equatable {
         case .setRole(let name, let grants): accounts.roles.set(name, grants)
         case .dropRole(let name): accounts.roles.set(name, nil)
         case .setCaptureMode(let mode): capture.mode = mode
+        case .setMigration(let next): migration = next
         case .setDatabase(let entry): try catalog.set(entry)
         case .forgetDatabase(let id): catalog.forget(id)
         case .setStoreRole(let role):
@@ -140,7 +143,7 @@ struct Schema: Sendable, Equatable {
         }
     }
 
-    /// Writes everything but the users, the capture of changes and the catalog, for which a manifest has places of their own.
+    /// Writes everything but the users, the capture of changes, the catalog and the migration, for which a manifest has places of their own.
     func encode(into writer: inout ByteWriter) {
         writer.write(nextID)
         writer.write(UInt32(rules.count))

@@ -23,6 +23,8 @@ package struct SchemaChangeList {
                 descriptions.append("dropped named index \(index ?? "of the same transaction")")
             case .setCaptureMode(let mode): descriptions.append("set txLogEnrichment to \(mode.name)")
             case .setDatabase(let entry): descriptions.append("set database \"\(entry.name)\" to \(entry.state)")
+            case .setMigration(let next) where next.phase != before.migration?.phase:
+                descriptions.append("set the migration from \"\(next.source)\" to \(next.phase.name)")
             default: break
             }
         }

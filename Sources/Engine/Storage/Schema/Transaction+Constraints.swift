@@ -45,6 +45,8 @@ extension Transaction {
     /// an early check: the commit makes the complete one.
     package func checkUniqueness(since first: Int) throws(GraphError) {
         if filter != nil { return try unfiltered { () throws(GraphError) in try checkUniqueness(since: first) } }
+        // A large transaction of the source comes in several statements, and is consistent only as a whole.
+        if MigrationFence.isStep(self) { return }
         // Most transactions write in one statement. Its locks and its commit then use the result of this check.
         if first == 0, hasWrites, !view.schema.hasUnpopulatedConstraint {
             return checkedClaims = (changeCount, try untracked(uniquenessClaims))

@@ -24,6 +24,7 @@ extension Command {
         case .createSchemaRule(let rule): 32 + rule.name.utf8.count + 4 * rule.keys.count
         case .dropSchemaRule, .dropManualIndex, .compareGraphs, .setCaptureMode, .forgetDatabase, .setStoreRole: 16
         case .setDatabase(let entry): 64 + entry.name.utf8.count + entry.seed.utf8.count
+        case .setMigration(let migration): 64 + migration.source.utf8.count + migration.position.utf8.count
         case .noteChanges(let bytes): 5 + bytes.count
         case .createManualIndex(let index):
             32 + index.name.utf8.count

@@ -26,7 +26,17 @@ public final class IDReserve: Sendable {
             leftCount = addSaturating(leftCount, Int(clamping: block.upperBound - block.lowerBound))
         }
 
-        mutating func take(atMost count: Int) -> Range<UInt64>? {
+        /// Gives up the ids below `first`.
+        mutating func skip(to first: UInt64) {
+            while let block = blocks.first, block.lowerBound < first {
+                let end = min(first, block.upperBound)
+                leftCount -= Int(end - block.lowerBound)
+                if end == block.upperBound { blocks.removeFirst() } else { blocks[0] = end..<block.upperBound }
+            }
+        }
+
+        mutating func take(atMost count: Int, from first: UInt64) -> Range<UInt64>? {
+            skip(to: first)
             guard let block = blocks.first else { return nil }
             let end = block.lowerBound + min(UInt64(count), block.upperBound - block.lowerBound)
             if end == block.upperBound { blocks.removeFirst() } else { blocks[0] = end..<block.upperBound }
@@ -85,9 +95,15 @@ public final class IDReserve: Sendable {
     }
 
     /// Takes the next ids, at least one, with the epoch of their block; nil when the reserve is empty.
-    func take(_ kind: SchemaRule.EntityKind, atMost count: Int) -> (ids: Range<UInt64>, epoch: Epoch)? {
+    ///
+    /// - Parameter first: lower ids are given up, because a ``Migration`` may have used them since they were reserved.
+    func take(_ kind: SchemaRule.EntityKind, atMost count: Int, from first: UInt64) -> (
+        ids: Range<UInt64>, epoch: Epoch
+    )? {
         state.withLock { state in
-            let ids = kind == .node ? state.nodes.take(atMost: count) : state.relationships.take(atMost: count)
+            let ids =
+                kind == .node
+                ? state.nodes.take(atMost: count, from: first) : state.relationships.take(atMost: count, from: first)
             return ids.map { ($0, state.epoch) }
         }
     }

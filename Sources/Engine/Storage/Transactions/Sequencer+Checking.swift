@@ -18,7 +18,12 @@ extension Sequencer {
         try checkSnapshot(of: writeSet, epoch)
         try checkSchema(writeSet)
         if !areNamesKnown { try writeSet.requireKnownNames(in: tokens) }
-        try requireReservedIDs(writeSet, epoch)
+        if writeSet.commands.otherCommands.contains(where: \.isStepOfMigration) {
+            try checkStepOfMigration(writeSet)
+        } else {
+            try checkBesideMigration(writeSet)
+            try requireReservedIDs(writeSet, epoch)
+        }
         var indexes = IndexCheck()
         for command in writeSet.commands.otherCommands { try check(command, writeSet, &indexes) }
         guard writeSet.base < position.transactionID else { return }
@@ -35,6 +40,29 @@ extension Sequencer {
             if let binding = claim.mergeBinding { merged[claim.keyHash] = binding }
         }
         if !merged.isEmpty { try requireStillMissing(merged, writeSet) }
+    }
+
+    /// A step has found the migration where its sender expected it. The first one has found the database empty.
+    private func checkStepOfMigration(_ writeSet: WriteSet) throws(GraphError) {
+        try requireNoConflict(since: schema.isMigrating ? migrationChange : position.transactionID, writeSet)
+        let highest = max(writeSet.commands.createdNodes.highest, writeSet.commands.createdRelationships.highest)
+        guard highest < Manifest.idLimit else {
+            throw GraphError(.invalidRequest, "id \(highest) is not below \(Manifest.idLimit)")
+        }
+    }
+
+    /// ``MigrationFence`` has gone by the snapshot. If that is current, it holds here too.
+    private func checkBesideMigration(_ writeSet: WriteSet) throws(GraphError) {
+        guard writeSet.base < migrationChange, MigrationFence.concerns(writeSet.commands, in: schema) else { return }
+        try requireNoConflict(since: migrationChange, writeSet)
+    }
+
+    private func requireNoConflict(since change: TransactionID, _ writeSet: WriteSet) throws(GraphError) {
+        guard writeSet.base < change else { return }
+        throw GraphError(
+            .conflict,
+            "a migration and this transaction, which began at \(writeSet.base), are separated by \(change): run it again",
+            conflictingTransaction: change)
     }
 
     /// Throws when another transaction may have created the pattern of a merged relationship.
@@ -121,7 +149,7 @@ extension Sequencer {
         case .createSchemaRule, .dropSchemaRule, .setSchemaRuleState, .createManualIndex, .dropManualIndex,
             .setAutoIndexing, .setAccount,
             .dropAccount, .setCaptureMode, .noteChanges, .setDatabase, .forgetDatabase, .setStoreRole, .setRole,
-            .dropRole:
+            .dropRole, .setMigration:
             break
         case .createNode, .deleteNode, .createRelationship, .deleteRelationship, .setNodeProperty,
             .setRelationshipProperty, .addLabel, .removeLabel:

@@ -21,6 +21,8 @@ public import GraphModel
 /// | change of the schema or of users | change of either |
 /// | addition to a named index | deletion of the entity, drop of the index |
 /// | removal from a named index | drop of the index |
+/// | step of a migration, or what a migration refuses to others | step of a migration |
+/// | beginning of a migration | anything |
 ///
 /// A write set whose request is in the log already is not ordered a second time.
 ///
@@ -41,6 +43,8 @@ public struct Sequencer: Sendable {
     var constraintChange = TransactionID.zero
     /// The transaction that set the mode of capture last. Older snapshots have noted their changes in another mode.
     var captureChange = TransactionID.zero
+    /// The last step of a ``Migration``. It does not count as a change of the schema, or no other one would ever get its turn.
+    var migrationChange: TransactionID = .zero
 
     struct EntityKey: Hashable {
         let id: UInt64
@@ -178,6 +182,7 @@ public struct Sequencer: Sendable {
         let transaction = position.transactionID.next
         let numbering = NameNumbering(of: writeSet, in: &tokens)
         try changeSchema(by: writeSet, numbering, transaction)
+        if migrationChange == transaction { skipIDs(createdBy: writeSet.commands) }
         let attaches = window.record(writeSet, as: transaction)
         if let id = writeSet.requestID { requests.record(id, transaction) }
 
@@ -201,10 +206,18 @@ public struct Sequencer: Sendable {
     ) throws(GraphError) {
         for command in writeSet.commands.otherCommands where command.changesSchema {
             try schema.apply(command.mapTokens { _, token in token.numbered(by: numbering.numbers) })
-            schemaChange = transaction
+            if command.isStepOfMigration { migrationChange = transaction } else { schemaChange = transaction }
             if command.bringsConstraintIntoForce { constraintChange = transaction }
             if case .setCaptureMode = command { captureChange = transaction }
         }
+    }
+
+    /// A migration brings ids that nobody has reserved. Later blocks lie behind them.
+    private mutating func skipIDs(createdBy commands: CommandList) {
+        let nodes = commands.createdNodes
+        if nodes.count > 0 { nextNodeID = max(nextNodeID, nodes.highest + 1) }
+        let relationships = commands.createdRelationships
+        if relationships.count > 0 { nextRelationshipID = max(nextRelationshipID, relationships.highest + 1) }
     }
 }
 

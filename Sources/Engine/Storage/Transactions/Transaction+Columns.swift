@@ -198,11 +198,12 @@ extension Transaction {
         defer { filter?.forEachHidden(among: ids, areNodes: areNodes) { words[$0] = -1 } }
         if areNodes { return readLabelCodes(of: ids, into: words) }
         // A relationship keeps its type. So the base knows it, unless the relationship is newer.
+        let isBaseRight = !view.hasReusedRelationshipIDs
         var known = (ids: 0..<0 as Range<UInt64>, code: -1 as Int64)
         for (row, id) in ids.enumerated() {
             if known.ids.contains(id) {
                 words[row] = known.code
-            } else if let (segment, slot) = base.relationship(id), let type = segment.type(slot) {
+            } else if isBaseRight, let (segment, slot) = base.relationship(id), let type = segment.type(slot) {
                 words[row] = Int64(type)
                 known = (id..<id + UInt64(segment.countOfSameType(from: slot)), Int64(type))
             } else {

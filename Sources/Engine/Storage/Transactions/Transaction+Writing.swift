@@ -46,7 +46,7 @@ extension Transaction {
         return tokens
     }
 
-    private func numbered(_ properties: [(key: String, value: Value)]) throws(GraphError) -> [Property] {
+    func numbered(_ properties: [(key: String, value: Value)]) throws(GraphError) -> [Property] {
         var result: [Property] = []
         result.reserveCapacity(properties.count)
         for (key, value) in properties where !value.isNull {

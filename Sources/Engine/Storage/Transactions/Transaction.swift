@@ -165,6 +165,7 @@ public final class Transaction {
         guard let writes else { throw GraphError(.readOnly, "a read transaction has nothing to commit") }
         if let failure { throw failure }
         try requireWritable()
+        try MigrationFence.requirePassage(of: self)
         // Constraints and the checks of a deletion see the whole store.
         filter = nil
         // Readers of captured changes are told of every assignment.
@@ -321,7 +322,7 @@ public final class Transaction {
     /// At least one.
     func takeIDs(_ kind: SchemaRule.EntityKind, atMost count: Int) throws(GraphError) -> Range<UInt64> {
         while true {
-            if let (ids, epoch) = reserve?.take(kind, atMost: count) {
+            if let (ids, epoch) = reserve?.take(kind, atMost: count, from: view.schema.schema.firstOwnID(kind)) {
                 if bind(epoch) { return ids }
             } else if let refill = options.refill, let next = reserve?.nextBlockCounts, briefByteCountMaximum == nil {
                 if kind == .node { try refill(next.nodes, 0) } else { try refill(0, next.relationships) }

@@ -14,11 +14,12 @@ package import GraphModel
 /// - from version 3 on: `UInt64` epoch of the snapshot
 /// - from version 6 on: `UInt32` number of named nodes, their ids
 ///
-/// A write set has the oldest version that can hold it, because older masters refuse later ones: 12 for extreme instants,
-/// 11 for aliases, 10 for custom roles, 9 for the catalog, 8 for versions of analyzers, 7 for schema variants, 6 for captured
+/// A write set has the oldest version that can hold it, because older masters refuse later ones: 13 for a migration, 12 for
+/// extreme instants, 11 for aliases, 10 for custom roles, 9 for the catalog, 8 for versions of analyzers, 7 for schema variants, 6 for captured
 /// changes, 5 for users, 4 for a request, and 3 for all others.
 package struct WriteSet: Sendable {
-    static let formatVersion: UInt8 = 12
+    static let formatVersion: UInt8 = 13
+    private static let formatVersionWithInstants: UInt8 = 12
     private static let formatVersionWithAliases: UInt8 = 11
     private static let formatVersionWithRoles: UInt8 = 10
     private static let formatVersionWithDatabases: UInt8 = 9
@@ -170,14 +171,16 @@ package struct WriteSet: Sendable {
         case .databases: formatVersionWithDatabases
         case .roles: formatVersionWithRoles
         case .aliases: formatVersionWithAliases
-        case .extremeInstants: formatVersion
+        case .extremeInstants: formatVersionWithInstants
+        case .migration: formatVersion
         }
     }
 
     /// What a member must know to read a write set.
     package static func content(of bytes: [UInt8]) -> LogContent {
         switch bytes.first {
-        case formatVersion: .extremeInstants
+        case formatVersion: .migration
+        case formatVersionWithInstants: .extremeInstants
         case formatVersionWithAliases: .aliases
         case formatVersionWithRoles: .roles
         case formatVersionWithDatabases: .databases
