@@ -296,6 +296,8 @@ extension Database {
             try transaction.requireIntact()
             if query.changesGraph, !transaction.isReadOnly {
                 try access.requireDetails(of: transaction, since: firstChange)
+                // Before its locks are taken, which would hold the migration up.
+                try MigrationFence.requirePassage(of: transaction)
                 if query.changesAdministration { transaction.usedNeeds += query.needs }
                 transaction.usedPrivilege = max(transaction.usedPrivilege, query.privilege)
             }

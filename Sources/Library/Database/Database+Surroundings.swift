@@ -7,11 +7,20 @@ public import Storage
 extension Database: QuerySurroundings {
     public var settings: [SettingDescription] { options.settings }
 
+    /// nil unless one is under way.
+    private var migrationInWords: String? {
+        guard let migration = (try? pipeline.readableStore()).flatMap(Migration.init(of:)), migration.isUnderWay else {
+            return nil
+        }
+        return "it is being migrated from Neo4j: \(migration.phase.name)"
+    }
+
     public var servers: [ServerDescription] {
         let status = status
         var own = ServerDescription()
         own.databaseID = status.storeID?.description ?? ""
-        own.isReadOnly = status.isReadOnly
+        let migration = migrationInWords
+        own.isReadOnly = status.isReadOnly || migration != nil
         own.httpsAddress = options.operations.httpsAddress
         own.version = martletVersion
         // Until a coordinator has named the others, a member knows only itself.
@@ -21,7 +30,7 @@ extension Database: QuerySurroundings {
             own.isWriter = status.isWritableMaster
             own.isOnline = status.isReadable
             // Without the problems of other databases.
-            own.problem = pipeline.status.problem ?? ""
+            own.problem = pipeline.status.problem ?? migration ?? ""
             return [own]
         }
         return status.members.map { member in
@@ -37,7 +46,7 @@ extension Database: QuerySurroundings {
                 server.httpsAddress = nil
                 server.version = member.version
             }
-            server.problem = isHere ? status.problem ?? "" : ""
+            server.problem = isHere ? status.problem ?? migration ?? "" : ""
             if isHere {
                 server.lag = Int64(clamping: status.lagTransactions)
             } else if let acknowledged = member.acknowledged {

@@ -20,6 +20,8 @@ extension Procedure {
         // Captured changes and named indexes hold values of their own, which no filter knows.
         case "db.cdc.query": [.part(privilege), .whole(.read)]
         case _ where name.hasPrefix("martlet.index."): [.whole(privilege)]
+        case _ where name.hasPrefix("martlet.migration.") && privilege == .operate:
+            [.part(privilege), .whole(.read), .whole(.write)]
         case _ where recreatesDatabase: [.action(.createDatabase), .action(.dropDatabase)]
         default: [.part(privilege)]
         }

@@ -22,7 +22,7 @@ extension Procedure {
         graphProcedures, schemaProcedures, serverProcedures, clientProcedures, maintenanceProcedures, clusterProcedures,
         vectorProcedures, searchProcedures, APOCLibrary.procedures.map { Procedure($0) }, accountProcedures,
         pathProcedures, [OperatorCatalog.procedure],
-        namedIndexProcedures, operationProcedures, changeProcedures, connectionProcedures,
+        namedIndexProcedures, operationProcedures, changeProcedures, connectionProcedures, migrationProcedures,
         [graphCounts, listDatabases], recreateDatabase, DataScienceLibrary.procedures.map { Procedure(ofGraphs: $0) },
     ].flatMap { $0 }.sorted { $0.name < $1.name }
     /// Those behind clauses and commands, which SHOW PROCEDURES leaves out.
