@@ -18,6 +18,8 @@ package struct Accounts: Sendable, Equatable {
     package subscript(name: String) -> Account? { byName[name] }
     /// Whether somebody can manage users.
     package var hasAdministrator: Bool { byName.values.contains(where: isAdministrator) }
+    /// Whether somebody who has come from Neo4j has not logged on yet.
+    package var hasPasswordsOfNeo4j: Bool { byName.values.contains { $0.password.isOfNeo4j } }
 
     package mutating func set(_ account: Account) { byName[account.name] = account }
     package mutating func remove(_ name: String) { byName[name] = nil }

@@ -4,6 +4,8 @@ package import GraphModel
 ///
 /// As text: `$scrypt$ln=14,r=8,p=1$SALT$KEY`, both in base64 without padding. It says what a comparison costs, so hashes
 /// of different costs may stand side by side.
+///
+/// A user who has come from Neo4j has its hash until the next login: `SHA-256,KEY,SALT,1024`, in hexadecimal.
 package struct PasswordHash: Sendable, Equatable {
     /// How much work a hash takes. Its memory is 128 · `blockSize` · 2^`rounds` bytes.
     package struct Cost: Sendable, Equatable {
@@ -33,17 +35,32 @@ package struct PasswordHash: Sendable, Equatable {
         package func isBelow(_ other: Cost) -> Bool { byteCount * lanes < other.byteCount * other.lanes }
     }
 
-    package let cost: Cost
+    package enum Method: Sendable, Equatable {
+        case scrypt(Cost)
+        /// Neo4j's: SHA-256 of salt and password, and then of each result.
+        case repeatedSHA256(roundCount: Int)
+    }
+
+    package let method: Method
     package let salt: [UInt8]
     package let key: [UInt8]
 
     package static let saltByteCount = 16
     package static let keyByteCount = 32
 
-    package init(_ cost: Cost, salt: [UInt8], key: [UInt8]) {
-        self.cost = cost
+    package init(_ cost: Cost, salt: [UInt8], key: [UInt8]) { self.init(method: .scrypt(cost), salt: salt, key: key) }
+
+    package init(method: Method, salt: [UInt8], key: [UInt8]) {
+        self.method = method
         self.salt = salt
         self.key = key
+    }
+
+    package var isOfNeo4j: Bool { if case .repeatedSHA256 = method { true } else { false } }
+
+    /// Whether it is easier to guess than a new hash of some cost.
+    package func isWeaker(than cost: Cost) -> Bool {
+        if case .scrypt(let own) = method { own.isBelow(cost) } else { true }
     }
 
     /// Whether another hash has the same key. Takes equally long wherever they differ.
@@ -52,11 +69,20 @@ package struct PasswordHash: Sendable, Equatable {
     // MARK: Text
 
     package var text: String {
-        "$scrypt$ln=\(cost.rounds),r=\(cost.blockSize),p=\(cost.lanes)$\(Self.unpadded(salt))$\(Self.unpadded(key))"
+        switch method {
+        case .scrypt(let cost):
+            "$scrypt$ln=\(cost.rounds),r=\(cost.blockSize),p=\(cost.lanes)$\(Self.unpadded(salt))$\(Self.unpadded(key))"
+        case .repeatedSHA256(let roundCount):
+            "SHA-256,\(Self.hexadecimal(key)),\(Self.hexadecimal(salt)),\(roundCount)"
+        }
     }
 
-    /// Returns nil for a text that ``text`` does not make.
+    /// Returns nil for a text that ``text`` does not make, and that Neo4j's SET ENCRYPTED PASSWORD does not take.
     package init?(_ text: String) {
+        if text.hasPrefix("$") { self.init(scrypt: text) } else { self.init(neo4j: text) }
+    }
+
+    private init?(scrypt text: String) {
         let parts = text.split(separator: "$", omittingEmptySubsequences: false).map(String.init)
         guard parts.count == 5, parts[0].isEmpty, parts[1] == "scrypt" else { return nil }
         let numbers = parts[2].split(separator: ",").map(String.init)
@@ -67,6 +93,30 @@ package struct PasswordHash: Sendable, Equatable {
             let key = Self.padded(parts[4]), key.count == Self.keyByteCount
         else { return nil }
         self.init(cost, salt: salt, key: key)
+    }
+
+    /// The rounds, by the first field and the fourth. Cypher's form has a version in place of both.
+    private static let neo4jRoundCounts: [[String]: Int] = [
+        ["SHA-256", "1024"]: 1024, ["SHA-256", "1"]: 1, ["1"]: 1024, ["0"]: 1,
+    ]
+
+    private init?(neo4j text: String) {
+        let fields = text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+        guard fields.count >= 3, let roundCount = Self.neo4jRoundCounts[[fields[0]] + fields.dropFirst(3)],
+            let key = Self.bytes(hexadecimal: fields[1]), key.count == Self.keyByteCount,
+            let salt = Self.bytes(hexadecimal: fields[2]), (1...Self.keyByteCount).contains(salt.count)
+        else { return nil }
+        self.init(method: .repeatedSHA256(roundCount: roundCount), salt: salt, key: key)
+    }
+
+    private static func hexadecimal(_ bytes: [UInt8]) -> String {
+        bytes.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+    }
+
+    private static func bytes(hexadecimal text: String) -> [UInt8]? {
+        let digits = text.compactMap { $0.isASCII ? $0.hexDigitValue : nil }
+        guard digits.count == text.count, digits.count.isMultiple(of: 2) else { return nil }
+        return stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
     }
 
     private static func number(_ text: String, after prefix: String) -> Int? {

@@ -165,9 +165,13 @@ package final class Authenticator: Sendable {
     private func compare(_ name: String, _ password: String) throws(GraphError) -> Login {
         let found = try accounts()[name]
         let isRight = try PasswordThread.matches(password, found?.password ?? decoy)
-        guard let account = found, isRight, !account.isSuspended else { throw Access.unauthorized }
+        guard let account = found, isRight, !account.isSuspended else {
+            // Neo4j's hash is so quick that the time would tell that the user exists.
+            if found?.password.isOfNeo4j == true { _ = try PasswordThread.matches(password, decoy) }
+            throw Access.unauthorized
+        }
         let login = Login(account)
-        if account.password.cost.isBelow(passwords.cost) {
+        if account.password.isWeaker(than: passwords.cost) {
             improve(login, try PasswordThread.hash(password, passwords.cost))
         }
         return login

@@ -57,7 +57,13 @@ package final class PasswordThread: PasswordHasher {
     }
 
     static func matches(_ password: String, _ hash: PasswordHash) throws(GraphError) -> Bool {
-        let key = try Crypto.scrypt(password, salt: hash.salt, hash.cost)
-        return hash.hasSameKey(as: PasswordHash(hash.cost, salt: hash.salt, key: key))
+        var key: [UInt8]
+        switch hash.method {
+        case .scrypt(let cost): key = try Crypto.scrypt(password, salt: hash.salt, cost)
+        case .repeatedSHA256(let roundCount):
+            key = hash.salt + password.utf8
+            for _ in 0..<roundCount { key = Crypto.sha256(key) }
+        }
+        return hash.hasSameKey(as: PasswordHash(method: hash.method, salt: hash.salt, key: key))
     }
 }

@@ -16,6 +16,18 @@ import Testing
     ])
     func otherTextIsNoHash(text: String) { #expect(PasswordHash(text) == nil) }
 
+    @Test func hashesOfNeo4jAreReadInBothForms() throws {
+        let fields = "\(String(repeating: "0a", count: 32)),\(String(repeating: "ff", count: 32))"
+        let hash = try #require(PasswordHash("1,\(fields.uppercased())"))
+        #expect(hash.text == "SHA-256,\(fields),1024")
+        #expect(PasswordHash(hash.text) == hash)
+        #expect(hash.isWeaker(than: try #require(PasswordHash.Cost(rounds: 1))))
+        #expect(PasswordHash("0,\(fields)")?.method == .repeatedSHA256(roundCount: 1))
+        for text in ["2,\(fields)", "SHA-256,\(fields),2000000000", "1,\(fields)f", "1,0a,ff", "1,\(fields),1024"] {
+            #expect(PasswordHash(text) == nil)
+        }
+    }
+
     /// A hash that asks for gigabytes would end the process.
     @Test func costHasALimit() {
         #expect(PasswordHash.Cost(rounds: 17) != nil)

@@ -111,7 +111,9 @@ private final class AccountChangeOperator: Operator {
         let password = try text(index)
         if isEncrypted {
             if let hash = PasswordHash(password) { return hash }
-            throw GraphError(.argumentError, "an encrypted password must be one of Martlet's: it begins with $scrypt$")
+            throw GraphError(
+                .argumentError,
+                "an encrypted password must be one of Martlet's, which begins with $scrypt$, or Neo4j's 1,HASH,SALT")
         }
         try passwords.requireAcceptable(password)
         return try passwords.hash(password)
