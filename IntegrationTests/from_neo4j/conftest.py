@@ -65,6 +65,10 @@ class Import:
     def left_out(self):
         return [entry["what"] for entry in self.report["left_out"]]
 
+    @property
+    def left_beside(self):
+        return [entry["what"] for entry in self.report["left_beside"]]
+
     def check(self):
         subprocess.run([PROGRAM, "check", self.store], check=True, capture_output=True)
 
@@ -77,14 +81,24 @@ class Import:
 
 
 @contextlib.contextmanager
-def asking(server):
+def asking(server, database=None):
     """A function that gives the rows of a statement, over Bolt."""
     login = server.password and ("neo4j", server.password)
     with (
         neo4j.GraphDatabase.driver(f"bolt://127.0.0.1:{server.bolt}", auth=login) as driver,
-        driver.session() as session,
+        driver.session(database=database) as session,
     ):
         yield lambda text, **parameters: session.run(text, parameters).values()
+
+
+def refusal_of(server, name, password, statement="CREATE (n) DELETE n", database=None):
+    """The last word of the code that a user gets for a statement; None if it runs."""
+    try:
+        with neo4j.GraphDatabase.driver(f"bolt://{server.bolt_address}", auth=(name, password)) as driver:
+            with driver.session(database=database) as session:
+                session.run(statement).consume()
+    except neo4j.exceptions.Neo4jError as error:
+        return error.code.rpartition(".")[2]
 
 
 def content(server):

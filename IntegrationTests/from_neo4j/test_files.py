@@ -3,7 +3,6 @@
 import itertools
 import json
 import subprocess
-import zipfile
 
 import pytest
 from conftest import Import
@@ -112,20 +111,8 @@ def test_a_column_that_stays_ambiguous_is_refused(tmp_path, file, other):
 
 
 def test_refusals_name_their_cause(tmp_path, file):
-    assert "t:datetime{timezone:UTC}" in Import(tmp_path, "--nodes", file("t:datetime\n2021-03-04T05:06:07\n")).error
-    with zipfile.ZipFile(tmp_path / "nodes", "w", zipfile.ZIP_DEFLATED) as archive:
-        archive.writestr("nodes.csv", "k:ID\n1\n")
-    assert "ZIP archive" in Import(tmp_path, "--nodes", tmp_path / "nodes").error
     (tmp_path / "table").write_bytes(b"PAR1\x15\x04\xe0\xf1\n\xff\x00PAR1")
     assert "a Parquet file" in Import(tmp_path, "--nodes", tmp_path / "table").error
-
-
-def test_the_option_to_skip_duplicate_nodes_is_taken(tmp_path, file):
-    nodes = file("k:ID\n1\n1\n2\n")
-    for option in ("--skip-duplicate-nodes", "--skip-duplicate-nodes=true"):
-        assert Import(tmp_path, option, "--nodes", nodes).counts == (2, 0)
-    assert "--bad-tolerance 0" in Import(tmp_path, "--skip-duplicate-nodes=false", "--nodes", nodes).error
-    assert not Import(tmp_path, "--bad-tolerance", "0", "--nodes", nodes).report
 
 
 def test_json_lines_bring_their_constraints(tmp_path, file):

@@ -149,6 +149,7 @@ def test_refusals_say_the_way_out(tmp_path):
     with open(store / "neostore.nodestore.db", "r+b") as held:
         fcntl.lockf(held, fcntl.LOCK_EX)
         assert "running Neo4j" in Import(tmp_path, "--neo4j", store).error
+        assert "older than Neo4j 5" in Import(tmp_path, "--neo4j", store, "--while-running").error
     assert "holds no store" in Import(tmp_path, "--neo4j", tmp_path).error
     assert "no dump" in Import(tmp_path, "--neo4j", store / "neostore").error
     (tmp_path / "a.backup").write_bytes(b"BZV2" + bytes(99))

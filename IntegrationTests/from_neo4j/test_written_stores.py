@@ -163,7 +163,7 @@ def test_dates_times_and_points(tmp_path):
     }
     nodes = {text: store.node([], value) for text, value in cases.items()}
     done = store.imported()
-    assert done.left_out == ["the time zone with an unknown number, in 1 values"]
+    assert done.left_out == ["the time zone number 9999, in 1 values"]
     with done.served() as server:
         for text, node in nodes.items():
             ((own, wanted),) = server.ask(f"MATCH (n) WHERE id(n) = {node} RETURN n.a, {text}")

@@ -10,12 +10,20 @@ enum Dump {
     private static let needed = Set(
         StoreFile.allCases.map(\.rawValue) + [StoreFile.metadataName, StoreFile.indexListName])
 
+    /// The dump that a path means: a file, or a database's dump in a directory without a store. nil for other directories.
+    static func find(_ path: String, database: String?) -> String? {
+        let fileSystem = POSIXFileSystem()
+        guard fileSystem.exists(path + "/") else { return path }
+        let dump = "\(path)/\(database ?? "neo4j").dump"
+        return fileSystem.exists(dump) && (try? StorePlace(finding: path, database: database)) == nil ? dump : nil
+    }
+
     /// Writes the files that an import needs into a directory. Logs, indexes and counts only pass through memory.
     static func unpack(
         _ path: String, into directory: String, _ onProgress: @escaping (Double) -> Void
     ) throws(GraphError) -> StorePlace {
         let fileSystem = POSIXFileSystem()
-        let place = StorePlace(directory, unpackedFrom: path)
+        let place = StorePlace(directory, takenFrom: path)
         var archive = TarReader(try content(of: path, onProgress))
         try reading(fileSystem.createDirectory(directory))
         while let header = try archive.nextFile() {
@@ -37,16 +45,26 @@ enum Dump {
     private static func content(of path: String, _ onProgress: @escaping (Double) -> Void) throws(GraphError)
         -> ByteStream
     {
-        let file = try reading(POSIXFileSystem().open(path, .readOnly))
-        let byteCount = try reading(file.byteCount())
-        let head = try file.bytes(at: 0, count: 8)
-        var offset: UInt64 = head.starts(with: "DZV1".utf8) || head.starts(with: "DGV1".utf8) ? 4 : 0
-        let magic = head.dropFirst(Int(offset))
-        func packed() throws(GraphError) -> [UInt8] {
-            let bytes = try file.bytes(at: offset, count: pieceByteCount)
-            offset += UInt64(bytes.count)
-            onProgress(Double(offset) / Double(byteCount))
+        let file = try reading(StreamedFile(path))
+        // A pipe has no length, and its writer would be lost by a second opening.
+        let byteCount = StreamedFile.isAt(path) ? nil : try reading(POSIXFileSystem().open(path, .readOnly).byteCount())
+        var offset = 0
+        func next(_ count: Int) throws(GraphError) -> [UInt8] {
+            var bytes = [UInt8](repeating: 0, count: count)
+            let readCount = bytes.withUnsafeMutableBytes { buffer in
+                Result { () throws(FileError) in try file.read(into: buffer) }
+            }
+            bytes.removeLast(count - (try reading(readCount.get())))
+            offset += bytes.count
+            onProgress(byteCount.map { Double(offset) / Double(max($0, 1)) } ?? 0)
             return bytes
+        }
+        let head = try next(8)
+        let magic = head.dropFirst(head.starts(with: "DZV1".utf8) || head.starts(with: "DGV1".utf8) ? 4 : 0)
+        var ahead: [UInt8]? = Array(magic)
+        func packed() throws(GraphError) -> [UInt8] {
+            if let ahead = ahead.take() { return ahead }
+            return try next(pieceByteCount)
         }
         var stream: ByteStream
         if magic.starts(with: [0x28, 0xB5, 0x2F, 0xFD]) {

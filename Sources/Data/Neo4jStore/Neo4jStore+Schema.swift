@@ -18,20 +18,6 @@ extension Neo4jStore {
         return entries.compactMap(\.self)
     }
 
-    private func entry(
-        _ kind: SchemaEntry.Kind, name: String? = nil, isOfNodes: Bool = true, tokens: [Int], keys: [Int]
-    ) throws(MalformedBytes) -> SchemaEntry {
-        func names(_ numbers: [Int], _ table: Tokens) throws(MalformedBytes) -> [String] {
-            try numbers.map { number throws(MalformedBytes) in
-                guard let name = table[number] else { throw MalformedBytes("a rule names the unknown token \(number)") }
-                return name
-            }
-        }
-        return try SchemaEntry(
-            kind, name: name, isOfNodes: isOfNodes, tokens: names(tokens, isOfNodes ? labels : types),
-            keys: names(keys, propertyKeys))
-    }
-
     // MARK: Neo4j 4 and later
 
     private func rule(_ id: UInt64, propertiesFrom first: UInt64, _ file: RecordFile) throws(GraphError) -> SchemaEntry?
@@ -42,33 +28,7 @@ extension Neo4jStore {
             fields[name] = value
             return true
         }
-        func text(_ name: String) -> String? {
-            if case .string(let text)? = fields["__org.neo4j.SchemaRule." + name] { text.text } else { nil }
-        }
-        func numbers(_ name: String) -> [Int] {
-            guard case .list(let list)? = fields["__org.neo4j.SchemaRule." + name] else { return [] }
-            return list.elements.map { if case .integer(let number) = $0 { Int(number) } else { -1 } }
-        }
-        let kind: SchemaEntry.Kind?
-        if text("schemaRuleType") == "INDEX" {
-            kind = text("indexRuleType") == "UNIQUE" ? nil : .index
-        } else {
-            let type = text("constraintRuleType") ?? "unknown"
-            kind =
-                ["UNIQUE": .uniqueness, "EXISTS": .existence, "UNIQUE_EXISTS": .key][type]
-                ?? .other("\(type) constraint")
-        }
-        guard let kind else { return nil }
-        do throws(MalformedBytes) {
-            let entry = try entry(
-                kind, name: text("name"), isOfNodes: text("schemaEntityType") != "RELATIONSHIP",
-                tokens: numbers("schemaEntityIds"), keys: numbers("schemaPropertyIds"))
-            let prefix = "__org.neo4j.SchemaRule.IndexConfig."
-            let config = fields.filter { $0.key.hasPrefix(prefix) }.map {
-                (key: String($0.dropFirst(prefix.count)), value: $1)
-            }
-            return kind == .index ? entry.asIndex(ofType: text("indexType") ?? "BTREE", config: config) : entry
-        } catch {
+        do throws(MalformedBytes) { return try names.rule(withFields: fields) } catch {
             throw file.damage(id, error.detail)
         }
     }
@@ -80,11 +40,12 @@ extension Neo4jStore {
         let (token, number) = try (Int(reader.read(Int32.self)), reader.byte())
         if [1, 11].contains(number) { for _ in 0..<2 { try reader.skip(reader.count()) } }
         switch number {
-        case 1: return try entry(.index, tokens: [token], keys: reader.list(UInt16.self, of: Int64.self))
+        case 1: return try names.entry(.index, tokens: [token], keys: reader.list(UInt16.self, of: Int64.self))
         case 2: return nil
-        case 3: return try entry(.uniqueness, tokens: [token], keys: reader.list(UInt8.self, of: Int64.self))
+        case 3: return try names.entry(.uniqueness, tokens: [token], keys: reader.list(UInt8.self, of: Int64.self))
         case 4, 5:
-            return try entry(.existence, isOfNodes: number == 4, tokens: [token], keys: [Int(reader.read(Int32.self))])
+            return try names.entry(
+                .existence, isOfNodes: number == 4, tokens: [token], keys: [Int(reader.read(Int32.self))])
         case 11: return try reader.byte() == 31 ? rule(.index, &reader) : nil
         case 12:
             let type = try reader.byte()
@@ -104,7 +65,7 @@ extension Neo4jStore {
         let tokens = try isFullText ? reader.list(UInt16.self, of: Int32.self) : [Int(reader.read(Int32.self))]
         let keys = try reader.list(UInt16.self, of: Int32.self)
         let name = reader.isAtEnd ? "" : try reader.utf8(reader.count())
-        return try entry(
+        return try names.entry(
             isFullText ? .other("FULLTEXT index") : kind, name: name.isEmpty ? nil : name, isOfNodes: isOfNodes,
             tokens: tokens, keys: keys)
     }

@@ -6,7 +6,13 @@ package struct Tokens {
     /// nil where a number is not in use.
     package private(set) var names: [String?] = []
 
-    subscript(number: Int) -> String? { names.indices.contains(number) ? names[number] : nil }
+    package subscript(number: Int) -> String? { names.indices.contains(number) ? names[number] : nil }
+
+    /// - Parameter number: at most 2^24.
+    mutating func set(_ name: String, at number: Int) {
+        if number >= names.count { names += repeatElement(nil, count: number + 1 - names.count) }
+        names[number] = name
+    }
 
     init(_ kind: StoreFile, names nameFile: StoreFile, _ records: Records) throws(GraphError) {
         guard let file = records[kind] else { return }
@@ -38,11 +44,22 @@ package final class Neo4jStore {
         package var ends: (start: UInt64, end: UInt64) = (0, 0)
     }
 
-    package let labels: Tokens
-    package let types: Tokens
-    package let propertyKeys: Tokens
-    /// How many transactions were taken from the logs of a store that had crashed; nil for a clean one.
-    package let replayedTransactionCount: Int?
+    /// Is told the name of a long step, and which part of it is done, 0 to 1.
+    package typealias OnProgress = (_ stage: String, _ part: Double) -> Void
+
+    /// What was taken from the log of a store that was not shut down.
+    package struct Replay {
+        package let wasRunning: Bool
+        package var transactionCount: Int = 0
+        /// With the time of its commit in milliseconds since 1970; nil if there was none, and for Neo4j 1.
+        package var last: (transactionID: UInt64, time: Int64)?
+        /// Where a ``ChangeStream`` goes on; nil unless Neo4j was running.
+        package var end: LogMark?
+    }
+
+    package let names: Names
+    /// nil for a clean store.
+    package let replay: Replay?
 
     let place: StorePlace
     let records: Records
@@ -56,42 +73,52 @@ package final class Neo4jStore {
     ///
     /// - Parameters:
     ///   - database: which one, where `path` is Neo4j's home or its directory `data`.
-    ///   - scratch: a directory for those files of a dump that are needed. The caller removes it.
-    ///   - onUnpacking: is told which part of a dump has been read, 0 to 1.
+    ///   - scratch: a directory for the record files of a dump, or of a store whose log is replayed. The caller removes it.
+    ///   - whileRunning: reads the state that a running Neo4j 5 or later has at one moment.
     /// - Throws: `.configuration` when there is no store, `.storeLocked` when Neo4j runs on it, `.formatVersion` when it is
-    ///   of a closed format or needs recovery, `.corrupt`.
+    ///   of a closed format or needs its own Neo4j's recovery, `.corrupt`.
     package init(
-        _ path: String, database: String?, scratch: String, zonedTime: @escaping ZonedTime,
-        onUnpacking: @escaping (Double) -> Void
+        _ path: String, database: String?, scratch: String, whileRunning: Bool, zonedTime: @escaping ZonedTime,
+        onProgress: @escaping OnProgress
     ) throws(GraphError) {
-        let fileSystem = POSIXFileSystem()
-        guard fileSystem.exists(path) else { throw GraphError(.configuration, "\(path) does not exist") }
-        if fileSystem.exists(path + "/") {
-            place = try StorePlace(finding: path, database: database)
-            try place.requireUnlocked()
+        guard POSIXFileSystem().exists(path) else { throw GraphError(.configuration, "\(path) does not exist") }
+        if let dump = Dump.find(path, database: database) {
+            if whileRunning { throw GraphError(.configuration, "--while-running: \(dump) is no directory of a store") }
+            place = try Dump.unpack(dump, into: scratch) { onProgress("unpacking", $0) }
         } else {
-            place = try Dump.unpack(path, into: scratch, onUnpacking)
+            place = try StorePlace(finding: path, database: database)
         }
+        // Neo4j dumps only clean stores.
+        let isDump = place.origin != nil
         let metadata = try place.read(StoreFile.metadataName)
         let format = try StoreFormat(metadata: metadata, path: place.name(of: StoreFile.metadataName))
-        records = try Records(format, place)
+        if !isDump, !whileRunning { try place.requireUnlocked(format) }
+        var copy: RecordCopy?
+        if !isDump, let checkpoint = try Recovery.startOfReplay(place, format, isRunning: whileRunning) {
+            copy = try RecordCopy(
+                of: place, format, LogDirectory(of: place), from: checkpoint, into: scratch, isRunning: whileRunning,
+                onProgress)
+        }
+        records = try Records(format, copy?.place ?? place)
         // Stores before 1.6 lack the slot.
         let hasSlot = format.release < .v4 && metadata.count > 45 && metadata[45] == 1
         var recovery = Recovery(firstGraphProperty: hasSlot ? try? StoreFormat.slot(5, metadata) : nil)
-        // Neo4j dumps only clean stores.
-        if place.dump == nil { try recovery.run(place, records) }
-        (replayedTransactionCount, indexChanges) = (recovery.transactionCount, recovery.indexChanges)
+        if !isDump { try recovery.run(place, records) }
+        replay = copy?.replay ?? recovery.transactionCount.map { Replay(wasRunning: false, transactionCount: $0) }
+        indexChanges = recovery.indexChanges
         firstGraphProperty = recovery.firstGraphProperty == .max ? nil : recovery.firstGraphProperty
         values = ValueReader(records, zonedTime: zonedTime)
-        labels = try Tokens(.labels, names: .labelNames, records)
-        types = try Tokens(.types, names: .typeNames, records)
-        propertyKeys = try Tokens(.keys, names: .keyNames, records)
+        names = try Names(records)
     }
+
+    package var labels: Tokens { names.labels }
+    package var types: Tokens { names.types }
+    package var propertyKeys: Tokens { names.propertyKeys }
 
     /// For people: `v0.A.0, Neo4j 1.5 to 1.9`.
     package var formatName: String { records.format.name }
     /// The store's own directory; nil for a dump.
-    package var directory: String? { place.dump == nil ? place.directory : nil }
+    package var directory: String? { place.origin == nil ? place.directory : nil }
     /// Ids are below these.
     package var idLimits: (nodes: UInt64, relationships: UInt64) { (records.nodes.count, records.relationships.count) }
 
@@ -106,7 +133,7 @@ package final class Neo4jStore {
             guard let node = try records.node(id) else { continue }
             nodes[Int(id / 64)] |= 1 << (id % 64)
             try begin(&entity, id, node.firstProperty)
-            try readLabels(node.labelField, into: &entity.tokens)
+            try readLabels(LabelField(bits: node.labelField), into: &entity.tokens)
             if let unknown = entity.tokens.first(where: { labels[$0] == nil }) {
                 throw records.nodes.damage(id, "there is no label \(unknown)")
             }
@@ -152,16 +179,8 @@ package final class Neo4jStore {
         }
     }
 
-    private func readLabels(_ field: UInt64, into numbers: inout [Int]) throws(GraphError) {
-        if field[39, 39] == 1 {
-            // The node's own id comes first.
-            numbers += try records.chain(.labelLists, from: field[0, 35]) { bytes throws(MalformedBytes) in
-                var reader = BigEndianReader(bytes)
-                return try reader.numbers().bits.dropFirst().map { Int(clamping: $0) }
-            }
-            return
-        }
-        let count = Int(field[36, 38])
-        for index in 0..<count { numbers.append(Int(field[index * (36 / count), (index + 1) * (36 / count) - 1])) }
+    private func readLabels(_ field: LabelField, into numbers: inout [Int]) throws(GraphError) {
+        guard let first = field.firstPart else { return field.appendLabels(to: &numbers) }
+        numbers += try records.chain(.labelLists, from: first, LabelField.labels(decoding:))
     }
 }

@@ -7,7 +7,7 @@ package struct SchemaEntry: Sendable {
         case existence
         /// Both uniqueness and existence.
         case key
-        /// What Martlet does not have, in Neo4j's words: `PROPERTY_TYPE constraint`.
+        /// What Martlet does not have, in Neo4j's words: `NODE_LABEL_EXISTENCE constraint`.
         case other(String)
     }
 
@@ -38,13 +38,29 @@ package struct SchemaEntry: Sendable {
         return type == "LOOKUP" ? nil : entry
     }
 
+    /// The same as a constraint on the type of a property.
+    ///
+    /// - Parameter names: those of the allowed types, as SHOW CONSTRAINTS has them: `LIST<STRING NOT NULL>`.
+    package func asConstraint(onTypes names: [String]) -> SchemaEntry {
+        let singles = (0..<UInt32.bitWidth).map { GraphModel.PropertyType(rawValue: 1 << $0) }
+        let known = names.compactMap { name in singles.first { !name.isEmpty && $0.description == name } }
+        var entry = self
+        if known.isEmpty || known.count < names.count {
+            entry.kind = .other("constraint of the type \(names.joined(separator: " | "))")
+        } else {
+            entry.kind = .existence
+            entry.variant = .propertyType(GraphModel.PropertyType(rawValue: known.reduce(0) { $0 | $1.rawValue }))
+        }
+        return entry
+    }
+
     /// For people: `uniqueness constraint name on :Person(id)`.
     package var description: String {
         let what =
             switch kind {
             case .index: variant == .plain ? "index" : "\(variant.indexType) index"
             case .uniqueness: "uniqueness constraint"
-            case .existence: "existence constraint"
+            case .existence: variant == .plain ? "existence constraint" : "type constraint"
             case .key: "key constraint"
             case .other(let words): words
             }

@@ -17,7 +17,10 @@ package struct StoreFormat {
     package let name: String
     let release: Release
     let layout: Layout
+    /// From Neo4j 5 on, the bytes by which a log names its store: a version, the time of its creation, and a random number.
+    let storeID: [UInt8]
 
+    private static let storeIDByteCount: Int = 17
     private static let slotByteCount = 9
     private static let signOfVersion5: UInt64 = 0xCF1B_BCDC_B7A5_6463
     private static let known: [String: (releases: String, release: Release, layout: Layout)] = [
@@ -52,6 +55,8 @@ package struct StoreFormat {
             )
         }
         (name, release, layout) = ("\(version), Neo4j \(known.releases)", known.release, known.layout)
+        let identity = release == .v5 ? try? Self.identity(bytes) : nil
+        storeID = Array(identity?.prefix(Self.storeIDByteCount) ?? [])
     }
 
     /// The value in a slot of `neostore`.
@@ -67,13 +72,18 @@ package struct StoreFormat {
             let letters = withUnsafeBytes(of: word.littleEndian, Array.init)
             return String(decoding: letters.dropFirst().prefix(Int(letters[0])), as: UTF8.self)
         }
-        var id: [UInt8] = []
-        for number in 5...12 { id += withUnsafeBytes(of: try slot(number, bytes).bigEndian, Array.init) }
-        var reader = BigEndianReader(id)
-        try reader.skip(17)
+        var reader = BigEndianReader(try identity(bytes))
+        try reader.skip(storeIDByteCount)
         let engine = try reader.utf8(Int(reader.byte()))
         let family = try reader.utf8(Int(reader.byte()))
         return "\(engine)/\(family)/\(try reader.byte()).\(try reader.byte())"
+    }
+
+    /// From Neo4j 5 on: the ``storeID``, and then the format.
+    private static func identity(_ bytes: [UInt8]) throws(MalformedBytes) -> [UInt8] {
+        var identity: [UInt8] = []
+        for number in 5...12 { identity += withUnsafeBytes(of: try slot(number, bytes).bigEndian, Array.init) }
+        return identity
     }
 
     /// Whether a file that was closed ends in a text with its kind and version.

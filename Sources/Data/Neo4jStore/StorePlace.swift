@@ -4,11 +4,14 @@ internal import GraphModel
 /// The directory that holds a store's files.
 struct StorePlace {
     let directory: String
-    /// The dump that the files were taken from; nil for a store's own directory.
-    var dump: String?
+    /// The dump or the store that the files were taken from; nil for a store's own directory.
+    var origin: String?
     private var fileSystem: POSIXFileSystem { POSIXFileSystem() }
 
-    init(_ directory: String, unpackedFrom dump: String? = nil) { (self.directory, self.dump) = (directory, dump) }
+    init(_ directory: String, takenFrom origin: String? = nil) {
+        self.directory = directory
+        self.origin = origin
+    }
 
     /// Finds a store in its own directory, in Neo4j's directory `data`, or in Neo4j's home. Throws `.configuration` when
     /// there is none, and `.formatVersion` for the block format.
@@ -32,12 +35,15 @@ struct StorePlace {
         guard names.contains(where: { $0.hasPrefix("block.") && $0.hasSuffix(".db") }) else { return }
         throw GraphError(
             .formatVersion,
-            "\(dump ?? directory) has the block format, which has no public description: \(StoreFormat.wayAroundClosedFormats)"
+            "\(origin ?? directory) has the block format, which has no public description: \(StoreFormat.wayAroundClosedFormats)"
         )
     }
 
+    /// From Neo4j 3 on it is that of the directory.
+    var databaseName: String { String(absolutePath(directory).split(separator: "/").last { $0 != "." } ?? "") }
+
     /// What messages call a file.
-    func name(of file: String) -> String { dump.map { "\(file) in \($0)" } ?? directory + "/" + file }
+    func name(of file: String) -> String { origin.map { "\(file) in \($0)" } ?? directory + "/" + file }
 
     func has(_ file: String) -> Bool { fileSystem.exists(directory + "/" + file) }
 
@@ -49,6 +55,11 @@ struct StorePlace {
     func open(_ file: String) throws(GraphError) -> any File {
         guard has(file) else { throw GraphError(.corrupt, "\(name(of: file)) is missing") }
         return try reading(fileSystem.open(directory + "/" + file, .readOnly))
+    }
+
+    func byteCount(of file: String) throws(GraphError) -> UInt64 {
+        let content = try open(file)
+        return try reading(content.byteCount())
     }
 
     /// A file that is small by its nature. Throws `.corrupt` for a longer one.
@@ -68,19 +79,23 @@ struct StorePlace {
         return try decoding(name(of: file)) { () throws(MalformedBytes) in try body(&reader) }
     }
 
-    /// The highest number behind a prefix among the names in a directory.
-    func newest(_ prefix: String, in below: String = ".", radix: Int = 10) throws(GraphError) -> UInt64? {
+    /// The numbers behind a prefix among the names in a directory.
+    func numbers(behind prefix: String, in below: String = ".", radix: Int = 10) throws(GraphError) -> [UInt64] {
         try list(below).filter { $0.hasPrefix(prefix) }.compactMap { UInt64($0.dropFirst(prefix.count), radix: radix) }
-            .max()
+    }
+
+    /// The highest of them.
+    func newest(_ prefix: String, in below: String = ".", radix: Int = 10) throws(GraphError) -> UInt64? {
+        try numbers(behind: prefix, in: below, radix: radix).max()
     }
 
     /// Throws `.storeLocked` while a Neo4j has the store open.
-    func requireUnlocked() throws(GraphError) {
+    func requireUnlocked(_ format: StoreFormat) throws(GraphError) {
         let own = try list().filter { $0.hasSuffix("lock") || $0.hasPrefix(StoreFile.metadataName) }
+        let options = format.release == .v5 ? "--while-running or --from-bolt" : "--from-bolt"
         for file in own + ["../store_lock"] where isRecordLocked(directory + "/" + file) {
             throw GraphError(
-                .storeLocked,
-                "a running Neo4j holds \(name(of: file)): stop it, or import from it with --from-bolt")
+                .storeLocked, "a running Neo4j holds \(name(of: file)): stop it, or import from it with \(options)")
         }
     }
 }

@@ -67,7 +67,7 @@ extension Neo4jStore {
     package func readEntries(
         of index: NamedIndex, _ take: (_ entity: UInt64, [NamedIndex.Entry]) throws(GraphError) -> Void
     ) throws(GraphError) {
-        if place.dump != nil { throw LuceneSegment.laterFormat }
+        if place.origin != nil { throw LuceneSegment.laterFormat }
         let change = indexChanges.indexes[index.id] ?? IndexChanges.Index()
         var unseen = Set(change.edits.keys)
         func give(_ entity: UInt64, _ stored: [NamedIndex.Entry]) throws(GraphError) {

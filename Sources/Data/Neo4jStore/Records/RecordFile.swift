@@ -84,6 +84,10 @@ final class RecordFile {
         GraphError(.corrupt, "\(name): record \(id): \(detail)")
     }
 
+    func offset(of id: UInt64) -> UInt64 {
+        id / recordsPerPage * pageByteCount + id % recordsPerPage * UInt64(recordByteCount)
+    }
+
     /// Throws `.corrupt` for a number beyond the file.
     func record(_ id: UInt64) throws(GraphError) -> Record {
         if !replaced.isEmpty, let bytes = replaced[id] { return Record(bytes: bytes[...]) }

@@ -7,6 +7,25 @@ struct NodeRecord {
     var labelField: UInt64 = 0
 }
 
+/// The labels of a node, or where they are.
+struct LabelField: Equatable {
+    let bits: UInt64
+
+    /// In the file of label lists; nil if the field has the labels itself.
+    var firstPart: UInt64? { bits[39, 39] == 1 ? bits[0, 35] : nil }
+
+    func appendLabels(to numbers: inout [Int]) {
+        let count = Int(bits[36, 38])
+        for index in 0..<count { numbers.append(Int(bits[index * (36 / count), (index + 1) * (36 / count) - 1])) }
+    }
+
+    static func labels(decoding list: [UInt8]) throws(MalformedBytes) -> [Int] {
+        var reader = BigEndianReader(list)
+        // The node's own id comes first.
+        return try reader.numbers().bits.dropFirst().map { Int(clamping: $0) }
+    }
+}
+
 struct RelationshipRecord {
     var type: UInt64
     var start: UInt64
@@ -53,8 +72,9 @@ struct Records {
 
     var haveAllTrailers: Bool { files.values.allSatisfy(\.hasTrailer) }
 
-    func node(_ id: UInt64) throws(GraphError) -> NodeRecord? {
-        let record = try nodes.record(id)
+    func node(_ id: UInt64) throws(GraphError) -> NodeRecord? { try node(id, nodes.record(id)) }
+
+    func node(_ id: UInt64, _ record: Record) throws(GraphError) -> NodeRecord? {
         guard record[0][0, 0] == 1 else { return nil }
         if format.layout == .highLimit { return try highLimitNode(id, record) }
         return NodeRecord(
@@ -63,7 +83,10 @@ struct Records {
     }
 
     func relationship(_ id: UInt64) throws(GraphError) -> RelationshipRecord? {
-        let record = try relationships.record(id)
+        try relationship(id, relationships.record(id))
+    }
+
+    func relationship(_ id: UInt64, _ record: Record) throws(GraphError) -> RelationshipRecord? {
         guard record[0][0, 0] == 1 else { return nil }
         if format.layout == .highLimit { return try highLimitRelationship(id, record) }
         let word = record.u32(9)

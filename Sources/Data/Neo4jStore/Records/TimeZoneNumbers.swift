@@ -97,6 +97,6 @@ enum TimeZoneNumbers {
         US/Pacific Europe/Monaco Antarctica/Troll Asia/Chita Asia/Srednekolymsk Pacific/Bougainville
         America/Fort_Nelson Asia/Barnaul Europe/Astrakhan Europe/Ulyanovsk Asia/Tomsk Europe/Kirov Asia/Yangon
         Asia/Famagusta Asia/Atyrau Europe/Saratov America/Punta_Arenas Asia/Qostanay Etc/UTC America/Nuuk
-        Pacific/Kanton Europe/Kyiv America/Ciudad_Juarez
+        Pacific/Kanton Europe/Kyiv America/Ciudad_Juarez America/Coyhaique
         """
 }

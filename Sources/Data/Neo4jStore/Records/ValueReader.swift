@@ -1,6 +1,11 @@
 internal import FileSystem
 internal import GraphModel
 
+extension PropertyType {
+    /// nil for values that lie in their records.
+    var fileOfLongValues: StoreFile? { self == .string ? .strings : self == .array ? .arrays : nil }
+}
+
 /// Reads chains of property records, and turns their contents into values.
 final class ValueReader {
     private let records: Records
@@ -40,21 +45,23 @@ final class ValueReader {
 
     /// Null for a value that is left out.
     private func value(_ type: PropertyType, _ words: inout PropertyWords, _ id: UInt64) throws(GraphError) -> Value {
-        let word = words.first
-        switch type {
-        case .string:
-            return try records.chain(.strings, from: word[28, 63]) { bytes throws(MalformedBytes) in
-                .string(try text(utf8: bytes))
+        if let file = type.fileOfLongValues {
+            return try records.chain(file, from: words.first[28, 63]) { bytes throws(MalformedBytes) in
+                try value(type, decoding: bytes)
             }
-        case .array: return try records.chain(.arrays, from: word[28, 63], array(decoding:))
-        default:
-            do throws(MalformedBytes) { return try inline(type, &words) } catch {
-                throw records.properties.damage(id, error.detail)
-            }
+        }
+        do throws(MalformedBytes) { return try inline(type, &words) } catch {
+            throw records.properties.damage(id, error.detail)
         }
     }
 
-    private func inline(_ type: PropertyType, _ words: inout PropertyWords) throws(MalformedBytes) -> Value {
+    /// A long string or an array, from the bytes of its parts.
+    func value(_ type: PropertyType, decoding bytes: [UInt8]) throws(MalformedBytes) -> Value {
+        type == .string ? .string(try text(utf8: bytes)) : try array(decoding: bytes)
+    }
+
+    /// A value that lies in its record.
+    func inline(_ type: PropertyType, _ words: inout PropertyWords) throws(MalformedBytes) -> Value {
         let word = words.first
         switch type {
         case .long: return .integer(Int64(bitPattern: word[28, 28] == 1 ? word[29, 63] : try words.next()))
@@ -190,9 +197,8 @@ final class ValueReader {
         guard zone & 1 == 0, plain.isValid else { return plain }
         let name = TimeZoneNumbers.name(zone >> 1)
         if let name, let zoned = zonedTime(seconds, nanoseconds, name) { return zoned }
-        let loss = Omission(
-            "the time zone \(name ?? "with an unknown number")",
-            why: "this machine has no rules for it; UTC stands there")
+        let reason = name == nil ? "this release does not know it" : "this machine has no rules for it"
+        let loss = Omission("the time zone \(name ?? "number \(zone >> 1)")", why: "\(reason); UTC stands there")
         losses[loss, default: 0] += 1
         return plain
     }

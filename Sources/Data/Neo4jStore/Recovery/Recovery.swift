@@ -8,7 +8,29 @@ struct Recovery {
     var transactionCount: Int?
     var indexChanges = IndexChanges()
 
-    private static let logPrefix = "neostore.transaction.db."
+    private static let logPrefix = LogDirectory.logPrefix
+
+    /// Where the log of Neo4j 5 or later has to be replayed from; nil for a clean store, and for an earlier one.
+    ///
+    /// - Throws: `.formatVersion` for a store that only its own Neo4j can recover or read while it runs.
+    static func startOfReplay(_ place: StorePlace, _ format: StoreFormat, isRunning: Bool) throws(GraphError)
+        -> Checkpoint?
+    {
+        guard format.release == .v5 else {
+            guard isRunning else { return nil }
+            throw GraphError(
+                .formatVersion,
+                "--while-running: \(place.directory) is older than Neo4j 5: stop it, or import with --from-bolt")
+        }
+        let logs = LogDirectory(of: place)
+        if let checkpoint = try logs.lastCheckpoint(), let end = try logs.end() {
+            let isClean = checkpoint.position.fileNumber == end.fileNumber && checkpoint.position >= end
+            return isClean && !isRunning ? nil : checkpoint
+        }
+        let sign = try signOfCrash(logs, of: place, isLittleEndian: true)
+        guard sign != nil || isRunning else { return nil }
+        throw refusal(place, sign ?? "its checkpoints are not understood")
+    }
 
     /// Throws `.formatVersion` for a store that only its own Neo4j can recover.
     mutating func run(_ place: StorePlace, _ records: Records) throws(GraphError) {
@@ -19,7 +41,9 @@ struct Recovery {
             let hasLog = try LogicalLog.activeName("nioneo_logical.log", place) != nil
             sign = records.haveAllTrailers && !hasLog ? nil : "its files were not closed"
         case .v23, .v31: sign = try Self.signOfCrashUpToVersion3(place)
-        case .v4, .v5: sign = try Self.signOfCrash(place, isLittleEndian: records.format.release == .v5)
+        case .v4: sign = try Self.signOfCrash(LogDirectory(of: place), of: place, isLittleEndian: false)
+        // See `startOfReplay`.
+        case .v5: sign = nil
         }
         if let sign { throw Self.refusal(place, sign) }
     }
@@ -44,15 +68,17 @@ struct Recovery {
     }
 
     /// From 4.0 on the last checkpoint must point to the end of the newest log.
-    private static func signOfCrash(_ place: StorePlace, isLittleEndian: Bool) throws(GraphError) -> String? {
-        let beside =
-            "../../transactions/" + (absolutePath(place.directory).split(separator: "/").last { $0 != "." } ?? "")
-        let directory = place.has(beside) ? beside : "."
-        guard let number = try place.newest(logPrefix, in: directory) else {
-            return "its log is neither there nor in \(beside)"
+    private static func signOfCrash(_ logs: LogDirectory, of store: StorePlace, isLittleEndian: Bool)
+        throws(GraphError) -> String?
+    {
+        guard let number = try logs.newestLogNumber() else {
+            throw GraphError(
+                .formatVersion,
+                "\(store.directory) may lack committed transactions, because its log is missing: copy data/transactions/\(store.databaseName) as well, or import a dump"
+            )
         }
-        let log = try place.open("\(directory)/\(logPrefix)\(number)")
-        let end = try endOfData(log)
+        let log = try logs.place.open(logs.logName(number))
+        let end = try log.endOfData()
         /// The position in the newest log that a checkpoint at an offset names.
         func position(_ file: any File, at offset: UInt64, type: UInt64) throws(GraphError) -> UInt64? {
             let entry = Record(bytes: try file.bytes(at: offset, count: 18)[...])
@@ -60,10 +86,10 @@ struct Recovery {
             return entry.bytes.count == 18 && entry[1] == type && field(2) == number ? field(10) : nil
         }
         var isClean = false
-        if let newest = try place.newest("checkpoint.", in: directory) {
-            let file = try place.open("\(directory)/checkpoint.\(newest)")
+        if let newest = try logs.place.newest(LogDirectory.checkpointPrefix) {
+            let file = try logs.place.open(LogDirectory.checkpointPrefix + "\(newest)")
             let (header, length): (UInt64, UInt64) = isLittleEndian ? (128, 232) : (64, 192)
-            let used = try endOfData(file)
+            let used = try file.endOfData()
             let last = header + (max(used, header + 1) - header - 1) / length * length
             isClean = try position(file, at: last, type: isLittleEndian ? 9 : 8).map { $0 >= end } ?? false
         } else {
@@ -73,17 +99,5 @@ struct Recovery {
             }
         }
         return isClean ? nil : "its log continues after the last checkpoint"
-    }
-
-    /// The offset behind the last byte that is not zero.
-    private static func endOfData(_ file: any File) throws(GraphError) -> UInt64 {
-        var end = try reading(file.byteCount())
-        while end > 0 {
-            let start = end - min(end, 1 << 20)
-            let bytes = try file.bytes(at: start, count: Int(end - start))
-            if let last = bytes.lastIndex(where: { $0 != 0 }) { return start + UInt64(last) + 1 }
-            end = start
-        }
-        return 0
     }
 }
