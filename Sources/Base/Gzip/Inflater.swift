@@ -19,11 +19,15 @@ public final class Inflater {
     public private(set) var isBetweenMembers = false
     private var hasOutput = false
 
-    public init() {
+    public convenience init() { self.init(isRaw: false) }
+
+    /// - Parameter isRaw: for one stream without gzip's header and trailer (RFC 1951), as a ZIP archive has it. Stop at
+    ///   ``isBetweenMembers``.
+    package init(isRaw: Bool) {
         stream = .allocate(capacity: 1)
         stream.initialize(to: z_stream())
         input = .allocate(capacity: 0)
-        isReady = martlet_inflate_init(stream) == Z_OK
+        isReady = (isRaw ? martlet_inflate_raw_init(stream) : martlet_inflate_init(stream)) == Z_OK
     }
 
     deinit {
@@ -34,6 +38,11 @@ public final class Inflater {
 
     /// Whether all input is used up and all output from it has been handed out.
     public var needsInput: Bool { stream.pointee.avail_in == 0 && !hasOutput }
+
+    /// What was given and not decompressed.
+    package var unusedInput: [UInt8] {
+        Array(UnsafeBufferPointer(start: stream.pointee.next_in, count: Int(stream.pointee.avail_in)))
+    }
 
     /// Copies the first `count` of these bytes as the next input. Call it only when ``needsInput`` is true.
     public func give(_ bytes: [UInt8], _ count: Int) {
@@ -76,4 +85,10 @@ public final class Inflater {
         }
         return .bytes(count)
     }
+}
+
+/// The CRC-32 that a ZIP archive has of a file.
+package func zipChecksum(_ bytes: UnsafeRawBufferPointer, continuing checksum: UInt32) -> UInt32 {
+    guard let start = bytes.baseAddress else { return checksum }
+    return UInt32(crc32_z(uLong(checksum), start.assumingMemoryBound(to: UInt8.self), bytes.count))
 }

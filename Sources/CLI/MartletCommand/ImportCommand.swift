@@ -12,7 +12,7 @@ struct ImportCommand: AsyncParsableCommand {
         discussion: """
             The first row of a file names its columns: name:type for a property, :ID, :LABEL for nodes, :START_ID, \
             :END_ID, :TYPE for relationships. Several files with the same columns go separated by commas; only the \
-            first has a header, and may be nothing else. Files may be gzip. Rows that cannot be taken are reported with \
+            first has a header, and may be nothing else. Files may be gzip or ZIP. Rows that cannot be taken are reported with \
             file and line. Memory stays below a limit; what does not fit goes to temporary files in the directory.
 
             Files are read as spreadsheets and editors save them: UTF-8 or UTF-16, any line ends, and the separator that \
@@ -28,10 +28,16 @@ struct ImportCommand: AsyncParsableCommand {
             constraint that the file has, or by --key. --documents reads exports of document stores, an object with \
             _id and _source in each line; --relationship makes relationships of fields that have ids of other documents.
 
+            The options of neo4j-admin database import full are taken, and a note names those without effect. @FILE \
+            stands for the arguments in that file.
+
             With --compare files and graph are counted by label and type: exit code 0 when equal, 1 when not.
 
-            --neo4j reads a store of Neo4j 1.5 to 5 that is not running, or a dump; --from-bolt reads a running Neo4j \
-            4.4 or 5. Exit code 3 when the store is made but something was left out; the summary says what.
+            --neo4j reads a store of Neo4j 1.5 to 2026.08, or a dump; --from-bolt asks a running Neo4j 4.4 or \
+            later. Exit code 3 when the store is made but something was left out; the summary says what.
+
+            With --to, Neo4j goes into a running server or cluster instead. --follow copies its files, and then applies \
+            each transaction of its log, until --finish. Meanwhile the database serves reads. Running it again continues.
             """)
 
     @Option(help: "Directory of the new store; empty or missing.")
@@ -65,7 +71,9 @@ struct ImportCommand: AsyncParsableCommand {
     @Option(name: .customLong("batch"), help: "With --upsert: rows in one transaction.")
     var batch = 20_000
 
-    @Option(name: .customLong("retry-for"), help: "With --upsert: seconds to go on trying when no member can write.")
+    @Option(
+        name: .customLong("retry-for"), help: "With --upsert or --to: seconds to go on trying when no member can write."
+    )
     var retrySeconds = 120
 
     @Option(parsing: .upToNextOption, help: ArgumentHelp("Files of nodes.", valueName: "[Label=]FILE[,FILE…]"))
@@ -150,12 +158,8 @@ struct ImportCommand: AsyncParsableCommand {
     )
     var badTolerance: Int?
 
-    @Option(
-        name: .customLong("skip-duplicate-nodes"), defaultAsFlag: "true", parsing: .next,
-        help: ArgumentHelp(
-            "As for neo4j-admin. A node with a repeated id is always skipped, and reported as a bad row.",
-            valueName: "true"))
-    var skipDuplicateNodes: String?
+    @OptionGroup(title: "As for neo4j-admin")
+    var admin: Neo4jAdminOptions
 
     @OptionGroup(title: "From Neo4j")
     var neo4j: Neo4jOptions
@@ -167,19 +171,19 @@ struct ImportCommand: AsyncParsableCommand {
         if let badTolerance, badTolerance < 0 {
             throw ValidationError("--bad-tolerance \(badTolerance): expected 0 or more")
         }
-        if let skipDuplicateNodes, skipDuplicateNodes.lowercased() != "true" {
+        if admin.needsNewStore, into == nil {
             throw ValidationError(
-                "--skip-duplicate-nodes=\(skipDuplicateNodes): expected true; --bad-tolerance 0 ends at a repeated id"
-            )
+                "--skip-bad-relationships, --skip-duplicate-nodes=false and --skip-bad-entries-logging go with --into")
         }
+        if admin.overwrites, into == nil { throw ValidationError("--overwrite-destination goes with --into") }
         if let skippedRows, !(0...1_000_000).contains(skippedRows) {
             throw ValidationError("--skip-rows \(skippedRows): expected 0 to 1000000")
         }
-        if [into, upsert, compare].count(where: { $0 != nil }) != 1 {
-            throw ValidationError("expected one of --into, --upsert and --compare")
+        if [into, upsert, compare, neo4j.target].count(where: { $0 != nil }) != 1 {
+            throw ValidationError("expected one of --into, --upsert and --compare, or --to")
         }
-        if neo4j.isGiven, into == nil || !(nodes + relationships + jsonLines + documents).isEmpty {
-            throw ValidationError("--neo4j and --from-bolt go with --into, and with no other files")
+        if neo4j.isGiven, into ?? neo4j.target == nil || !(nodes + relationships + jsonLines + documents).isEmpty {
+            throw ValidationError("--neo4j and --from-bolt go with --into or --to, and with no other files")
         }
         if neo4j.database != nil, into != nil, !neo4j.isGiven {
             throw ValidationError("--database goes with --neo4j, --from-bolt, --upsert or --compare")
@@ -195,6 +199,7 @@ struct ImportCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+        for note in admin.notes { StandardStream.error.writeLine("martlet: note: \(note)") }
         if let upsert {
             return try await UpsertTool.run(upsertOptions(upsert), progress: ProgressDisplay()) {
                 StandardStream.output.writeLine($0)
@@ -207,21 +212,39 @@ struct ImportCommand: AsyncParsableCommand {
             if status != .success { throw status }
             return
         }
-        if let into { try Configuration.noteNewStore(at: into, environment: processEnvironment()) }
-        if let into, neo4j.isGiven {
-            try neo4j.run(into: into, memory: maxMemory, caPath: trust.caPath, asJSON: json)
-            return noteRefusalOfDatabases()
+        if let target = neo4j.target {
+            let patience = Milliseconds(UInt64(retrySeconds) * 1000)
+            return try neo4j.run(to: target, patience: patience, caPath: trust.caPath, asJSON: json)
         }
+        if let into { try makeStore(at: into) }
+    }
+
+    private func makeStore(at location: String) throws {
+        let replacement = admin.overwrites ? try StoreReplacement(of: location) : nil
+        try Configuration.noteNewStore(at: location, environment: processEnvironment())
+        let directory = replacement?.directory ?? location
+        var isComplete = true
+        if neo4j.isGiven {
+            isComplete = try neo4j.run(into: directory, memory: maxMemory, caPath: trust.caPath, asJSON: json)
+        } else {
+            try importFiles(into: directory)
+        }
+        for note in try replacement?.putInPlace() ?? [] { StandardStream.error.writeLine("martlet: note: \(note)") }
+        if !isComplete { throw ExitStatus.inconsistent }
+        if replacement == nil { noteRefusalOfDatabases() }
+    }
+
+    private func importFiles(into directory: String) throws {
         var options = ImportTool.Options()
-        options.directory = into ?? ""
+        options.directory = directory
         options.files = files
         options.idsAreIntegers = idsAreIntegers
         options.memory = maxMemory
-        options.badRowsPath = badRows
+        options.badRowsPath = badRows ?? admin.reportFile
         if let badTolerance { (options.badRowCountMaximum, options.badRowShareMaximum) = (badTolerance, 1) }
         options.asJSON = json
+        admin.apply(to: &options)
         try ImportTool.run(options, progress: ProgressDisplay()) { StandardStream.output.writeLine($0) }
-        noteRefusalOfDatabases()
     }
 
     private func noteRefusalOfDatabases() {
@@ -245,6 +268,7 @@ struct ImportCommand: AsyncParsableCommand {
         files.nullValues = nullValues
         files.dateFormat = dateFormat
         files.numberFormat = numberFormat
+        admin.apply(to: &files)
         return files
     }
 
@@ -258,7 +282,7 @@ struct ImportCommand: AsyncParsableCommand {
         options.idsAreIntegers = idsAreIntegers
         options.batchRowCount = batch
         options.patience = Milliseconds(UInt64(retrySeconds) * 1000)
-        options.badRowsPath = badRows
+        options.badRowsPath = badRows ?? admin.reportFile
         if let badTolerance { (options.badRowCountMaximum, options.badRowShareMaximum) = (badTolerance, 1) }
         options.asJSON = json
         return options

@@ -23,7 +23,7 @@ struct Martlet: AsyncParsableCommand {
 package enum CommandLineTool {
     /// Parses and validates the arguments after the program's name.
     package static func parse(_ arguments: [String]) throws -> any ParsableCommand {
-        try Martlet.parseAsRoot(arguments)
+        try Martlet.parseAsRoot(arguments.first == "import" ? ArgumentFiles.expand(arguments) : arguments)
     }
 
     /// What to print for an error, and the exit code. A request for help is an error with code 0.

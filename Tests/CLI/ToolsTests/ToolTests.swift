@@ -158,7 +158,7 @@ import Tools
             #expect(try failure { $0.files.relationships = ["A:B=x.csv"] }?.code == .configuration)
             #expect(
                 try failure { $0.files.delimiter = "::" }?.message
-                    == "--delimiter ::: expected one ASCII character, TAB, or its number as U+1F")
+                    == "--delimiter ::: expected one character, TAB, or its number as U+1F")
             #expect(try failure { $0.files.quote = "," }?.code == .configuration)
             #expect(try failure { $0.memory = "1M" }?.message.contains("--max-memory 1M") ?? false)
             #expect(try failure { $0.files.nodes = [directory + "/none.csv"] }?.message.contains("/none.csv") ?? false)

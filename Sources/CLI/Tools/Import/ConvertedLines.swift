@@ -73,6 +73,11 @@ struct ConvertedLines {
                 "--json-lines goes without --skip-rows, --null-values, --date-format and --number-format: import it by itself"
             )
         }
+        guard !files.trimsBlanks, !files.dropsEmptyStrings, !files.hasBackslashEscapes else {
+            throw GraphError(
+                .configuration,
+                "--json-lines goes without --trim-strings, --ignore-empty-strings and --legacy-style-quoting")
+        }
         guard files.encoding == nil || (files.nodes.isEmpty && files.relationships.isEmpty) else {
             throw GraphError(
                 .configuration,

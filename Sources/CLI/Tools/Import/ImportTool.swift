@@ -15,6 +15,11 @@ package enum ImportTool {
         package var badRowCountMaximum = 1000
         /// A larger part than this of ten or more rows of an input being bad ends the import, too. 0 to 1.
         package var badRowShareMaximum = 0.1
+        /// With false, bad rows are only counted.
+        package var reportsBadRows: Bool = true
+        /// See `BulkImporter.Options`.
+        package var skipsMissingEnds: Bool?
+        package var skipsRepeatedIDs: Bool = true
         package var idsAreIntegers = false
         package var asJSON = false
         package init() {}
@@ -48,6 +53,7 @@ package enum ImportTool {
                 into: directory, options: importOptions,
                 onProgress: { progress.update(stage: $0.stage, part: $0.part, rowCount: $0.rowCount) },
                 onBadRow: { row in
+                    guard options.reportsBadRows else { return }
                     if let badRows { badRows.add(row) } else { progress.note("bad row: \(row)") }
                 })
             return try importer.run(nodes: nodes, relationships: relationships)
@@ -84,6 +90,9 @@ package enum ImportTool {
         result.format.idsAreIntegers = options.idsAreIntegers
         result.badRowCountMaximum = options.badRowCountMaximum
         result.badRowShareMaximum = options.badRowShareMaximum
+        result.skipsMissingEnds = options.skipsMissingEnds
+        result.skipsRepeatedIDs = options.skipsRepeatedIDs
+        result.takesEmptyIDs = true
         return result
     }
 
@@ -92,7 +101,7 @@ package enum ImportTool {
     /// - Parameter delimiter: nil: a comma, unless a header has another one.
     static func characters(
         _ delimiter: String?, _ arrayDelimiter: String, _ quote: String
-    ) throws(GraphError) -> (separator: UInt8, arraySeparator: UInt8, quote: UInt8?) {
+    ) throws(GraphError) -> (separator: Unicode.Scalar, arraySeparator: Unicode.Scalar, quote: UInt8?) {
         let separator = try character(delimiter ?? ",", "--delimiter")
         let arraySeparator = try character(arrayDelimiter, "--array-delimiter")
         let mark = quote.uppercased() == "NONE" ? nil : try character(quote, "--quote")
@@ -103,7 +112,8 @@ package enum ImportTool {
                 "--delimiter \(delimiter ?? ","), --array-delimiter \(arrayDelimiter), --quote \(quote): expected three different characters"
             )
         }
-        return (separator, arraySeparator, mark)
+        guard mark?.isASCII != false else { throw GraphError(.configuration, "--quote \(quote): expected ASCII") }
+        return (separator, arraySeparator, mark.map(UInt8.init(ascii:)))
     }
 
     static func relationships(_ text: String) throws(GraphError) -> BulkImporter.Input {
@@ -153,19 +163,21 @@ package enum ImportTool {
         return BulkImporter.Input(paths: paths.flatMap(expandFilePattern), names: names)
     }
 
-    private static func character(_ text: String, _ option: String) throws(GraphError) -> UInt8 {
-        if ["TAB", "tab", "\\t", "\t"].contains(text) { return 0x09 }
-        if text.hasPrefix("U+"), let number = UInt8(text.dropFirst(2), radix: 16), number < 0x80, number != 10,
-            number != 13
-        {
-            return number
+    private static func character(_ text: String, _ option: String) throws(GraphError) -> Unicode.Scalar {
+        if ["TAB", "tab", "\\t", "\t"].contains(text) { return "\t" }
+        let number: UInt32? =
+            if text.unicodeScalars.count == 1 {
+                text.unicodeScalars.first?.value
+            } else if text.hasPrefix("U+") {
+                UInt32(text.dropFirst(2), radix: 16)
+            } else {
+                // neo4j-admin's form, in decimal.
+                text.hasPrefix("\\") ? UInt32(text.dropFirst()) : nil
+            }
+        guard let character = number.flatMap(Unicode.Scalar.init), character != "\n", character != "\r" else {
+            throw GraphError(.configuration, "\(option) \(text): expected one character, TAB, or its number as U+1F")
         }
-        let bytes = Array(text.utf8)
-        guard bytes.count == 1, bytes[0] >= 0x20, bytes[0] < 0x7F else {
-            throw GraphError(
-                .configuration, "\(option) \(text): expected one ASCII character, TAB, or its number as U+1F")
-        }
-        return bytes[0]
+        return character
     }
 
     /// What the new store holds, for people.

@@ -30,6 +30,11 @@ package struct SourceFiles: Sendable {
     package var dateFormat: String?
     /// 1234.5 as the files have it, as `1.234,5`.
     package var numberFormat: String?
+    /// See `FieldCleanup` and `ImportFormat`.
+    package var trimsBlanks: Bool = false
+    package var dropsEmptyStrings: Bool = false
+    package var dropsExtraFields: Bool = false
+    package var hasBackslashEscapes: Bool = false
     package init() {}
 
     var isEmpty: Bool { nodes.isEmpty && relationships.isEmpty && jsonLines.isEmpty && documents.isEmpty }
@@ -39,8 +44,15 @@ package struct SourceFiles: Sendable {
     /// - Throws: `.configuration` for one that means nothing, with what is expected.
     func options() throws(GraphError) -> BulkImporter.Options {
         var options = BulkImporter.Options()
-        (options.separator, options.arraySeparator, options.quote) = try ImportTool.characters(
-            delimiter, arrayDelimiter, quote)
+        let characters = try ImportTool.characters(delimiter, arrayDelimiter, quote)
+        options.format.separator = characters.separator
+        options.format.arraySeparator = characters.arraySeparator
+        options.quote = characters.quote
+        options.format.hasBackslashEscapes = hasBackslashEscapes
+        options.format.cleanup.trimsBlanks = trimsBlanks
+        options.format.cleanup.dropsEmptyStrings = dropsEmptyStrings
+        options.format.cleanup.dropsExtraFields = dropsExtraFields
+        options.format.dropsRowNumbers = true
         options.separatorIsGiven = delimiter != nil
         options.format.encoding = try textEncoding()
         options.format.skippedLineCount = skippedRowCount
@@ -66,6 +78,7 @@ package struct SourceFiles: Sendable {
             options.format.numberFormat = format
         }
         options.format.zoneOffset = TimeZoneRules.offset(in:atLocal:)
+        options.format.readTemporal = { text, sort, zone in try? ISOText.parse(text, sort, Zone(zone)) }
         return options
     }
 

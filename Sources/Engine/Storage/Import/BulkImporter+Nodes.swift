@@ -132,7 +132,7 @@ extension BulkImporter {
                     } catch { return error.text }
                     continue
                 }
-                for part in field.name.split(separator: options.arraySeparator) {
+                for part in rules.elements(of: field.name, options.arraySeparator) {
                     guard var name = String(validating: part, as: UTF8.self) else {
                         return "a label is not valid UTF-8"
                     }
@@ -147,9 +147,10 @@ extension BulkImporter {
         guard statistics.nodeCount < Int(UInt32.max) else {
             throw GraphError(.argumentError, "\(group.paths[batch.file]): an import holds at most \(UInt32.max) nodes")
         }
-        if let column = roles.ids.first {
+        let hasID = !roles.ids.allSatisfy { batch.field(row, $0, bytes).name.isEmpty }
+        if !hasID, !roles.ids.isEmpty, !options.takesEmptyIDs { return "the :ID field is empty" }
+        if hasID, let column = roles.ids.first {
             let (field, node) = (batch.field(row, column, bytes), UInt32(statistics.nodeCount))
-            if roles.ids.allSatisfy({ batch.field(row, $0, bytes).name.isEmpty }) { return "the :ID field is empty" }
             let isNew: Bool
             if roles.hasIntegerID {
                 guard let number = Int64(ascii: field.name) else { return "the :ID \"\(field.text)\" is no integer" }
@@ -162,8 +163,10 @@ extension BulkImporter {
             guard isNew else {
                 let id = String(decoding: batch.joined(row, roles.ids, bytes), as: UTF8.self)
                 let space = roles.space.isEmpty ? "" : " in id space \(roles.space)"
+                // Files made from a join repeat their nodes.
                 try bad(
-                    group.paths[batch.file], batch.lines[row], "id \"\(id)\" occurs twice\(space)", isRepeatedID: true)
+                    group.paths[batch.file], batch.lines[row], "id \"\(id)\" occurs twice\(space)",
+                    isSkipped: options.skipsRepeatedIDs)
                 return nil
             }
         }

@@ -99,7 +99,8 @@ extension BulkImporter {
         }
     }
 
-    /// Adds the relationship of a row that is not plain. Returns the reason when the row must be left out.
+    /// Adds the relationship of a row that is not plain. Returns the reason when the row must be left out. A missing end is
+    /// reported here.
     @inline(__always)
     private func add(
         _ row: Int, of batch: CSVBatch, _ bytes: UnsafeBufferPointer<UInt8>, _ group: ImportGroup,
@@ -116,8 +117,11 @@ extension BulkImporter {
         let (start, end) = nodes
         if max(start, end) == ImportIDMap.noNode {
             let (name, columns) = start == ImportIDMap.noNode ? (":START_ID", roles.start) : (":END_ID", roles.end)
-            return
-                "no node has the \(name) \"\(String(decoding: batch.joined(row, columns, bytes), as: UTF8.self))\""
+            let id = String(decoding: batch.joined(row, columns, bytes), as: UTF8.self)
+            try bad(
+                group.paths[batch.file], batch.lines[row], "no node has the \(name) \"\(id)\"",
+                isSkipped: options.skipsMissingEnds)
+            return nil
         }
         var type = fileType
         if let column = roles.type {

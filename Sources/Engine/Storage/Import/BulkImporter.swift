@@ -46,6 +46,12 @@ public final class BulkImporter {
         /// wrong with the whole file. Inputs with fewer than ten rows fail only when all rows are bad. Rows that
         /// repeat an id do not count here.
         public var badRowShareMaximum = 0.1
+        /// With true, relationships without their nodes do not count toward that share either. With false, one ends the import.
+        package var skipsMissingEnds: Bool?
+        /// With false, a repeated id ends the import.
+        package var skipsRepeatedIDs: Bool = true
+        /// Whether a row with an empty `:ID` is a node, which no relationship can name.
+        package var takesEmptyIDs: Bool = false
         /// How much memory the process may use for the import, in bytes; at least 128 MiB are sensible. The adjacency
         /// of a single range of nodes, or a single row, can need more than that by itself.
         public var memoryByteCountMaximum = 1 << 30
@@ -55,10 +61,14 @@ public final class BulkImporter {
         public var nodeRangeBits: UInt8 = 14
         public var relationshipRangeBits: UInt8 = 17
         var wishes: CSVDialect.Wishes {
-            CSVDialect.Wishes(
-                separator: separator, separatorIsGiven: separatorIsGiven || separator != UInt8(ascii: ","),
-                quote: quote,
-                skippedLineCount: format.skippedLineCount ?? 0, guessesHeader: format.skippedLineCount == nil)
+            let byte = format.separator.map(DialectRewriter.byte(of:)) ?? separator
+            let rewriter = (format.separator ?? (separator < 0x80 ? Unicode.Scalar(separator) : nil)).flatMap {
+                DialectRewriter(separator: $0, quote: quote, hasBackslashEscapes: format.hasBackslashEscapes)
+            }
+            return CSVDialect.Wishes(
+                separator: byte, separatorIsGiven: separatorIsGiven || byte != UInt8(ascii: ",") || rewriter != nil,
+                quote: quote, skippedLineCount: format.skippedLineCount ?? 0,
+                guessesHeader: format.skippedLineCount == nil, rewriter: rewriter, cleanup: format.cleanup)
         }
         public init() {}
     }
@@ -194,6 +204,7 @@ public final class BulkImporter {
             removeEverything()
             throw error
         }
+        statistics.notes += rules.notes
         statistics.storeID = manifest.storeID
         statistics.storeByteCount = (manifest.nodeSegments + manifest.relationshipSegments).reduce(0) {
             $0 + $1.byteCount
@@ -283,14 +294,16 @@ public final class BulkImporter {
 
     /// Records a bad row. Throws when there are too many of them.
     ///
-    /// - Parameter rowCount: more than one when an open quote made other rows part of this one.
-    func bad(_ path: String, _ line: UInt64, _ what: String, rowCount: Int = 1, isRepeatedID: Bool = false)
+    /// - Parameters:
+    ///   - rowCount: more than one when an open quote made other rows part of this one.
+    ///   - isSkipped: true for a fault that is no sign of a wrong format, false for one that the user does not tolerate.
+    func bad(_ path: String, _ line: UInt64, _ what: String, rowCount: Int = 1, isSkipped: Bool? = nil)
         throws(GraphError)
     {
         statistics.badRowCount += rowCount
         let row = BadRow(path: path, line: line, reason: what)
-        // Files made from a join repeat their nodes. That is no sign of a wrong format.
-        if !isRepeatedID { tally.add(row, rowCount: rowCount) }
+        if isSkipped == false { throw GraphError(.argumentError, "\(row); nothing was imported") }
+        if isSkipped == nil { tally.add(row, rowCount: rowCount) }
         onBadRow(row)
         if statistics.badRowCount > options.badRowCountMaximum {
             throw GraphError(

@@ -26,6 +26,8 @@ struct CSVDialect: Sendable {
         var skippedLineCount: Int
         /// Whether the user did not say which line is the header.
         var guessesHeader: Bool
+        let rewriter: DialectRewriter?
+        let cleanup: FieldCleanup
     }
 
     private struct Line {

@@ -4,7 +4,7 @@ package import GraphModel
 package typealias DocumentBytes = (UnsafeMutableRawBufferPointer) throws(GraphError) -> Int
 
 /// The rows of a CSV document as strings, on the caller's thread. Unlike an import it guesses no separator, and skips
-/// nothing but empty lines. The document may be compressed with gzip.
+/// nothing but empty lines. The document may be compressed, as for an import.
 package struct CSVRecords {
     private let name: String
     private var text: ImportText
@@ -12,11 +12,7 @@ package struct CSVRecords {
     /// The beginning of a row that is not complete yet.
     private var rest: [UInt8] = []
     private var batch = CSVBatch(file: 0, bytes: [])
-    /// A separator of several bytes. The tokenizer sees ``substitute`` in its place, which UTF-8 does not have.
-    private let longSeparator: [UInt8]?
-    private static let substitute: UInt8 = 0xFF
-    /// nil where a backslash is an ordinary character.
-    private var escapes: BackslashEscapes?
+    private let hasBackslashEscapes: Bool
     private var row = 0
     private var isAtEnd = false
     private static let blockByteCount = 64 << 10
@@ -29,12 +25,12 @@ package struct CSVRecords {
     ) throws(GraphError) {
         let quote = UInt8(ascii: "\"")
         self.name = name
-        longSeparator = separator.isASCII ? nil : Array(separator.utf8)
-        tokenizer = CSVTokenizer(separator: separator.isASCII ? UInt8(ascii: separator) : Self.substitute, quote: quote)
-        escapes = hasBackslashEscapes ? BackslashEscapes(separator: tokenizer.separator) : nil
+        self.hasBackslashEscapes = hasBackslashEscapes
+        tokenizer = CSVTokenizer(separator: DialectRewriter.byte(of: separator), quote: quote)
         text = try ImportText(
             try ImportSource(bytes, name: name, blockByteCount: Self.blockByteCount), name: name, encoding: nil,
-            quote: quote)
+            quote: quote,
+            rewriter: DialectRewriter(separator: separator, quote: quote, hasBackslashEscapes: hasBackslashEscapes))
     }
 
     /// The next row with the number of its line; nil after the last one. An empty field without quotes is null.
@@ -48,39 +44,20 @@ package struct CSVRecords {
         defer { row += 1 }
         let line = batch.lines[row]
         if let malformed = batch.malformed.first, malformed.row == row {
-            throw fail(line, "\(malformed.what); a quote within a field is written twice")
+            let other = hasBackslashEscapes ? "" : ", or as \\\" with dbms.import.csv.legacy_quote_escaping=true"
+            throw fail(line, "\(malformed.what); a quote within a field is written twice\(other)")
         }
         var fields: [Value] = []
         try batch.withBytes { bytes throws(GraphError) in
             for column in 0..<batch.fieldCount(row) {
                 let field = batch.field(row, column, bytes)
-                guard let text = string(field) else {
+                guard let text = String(validating: field.bytes, as: UTF8.self) else {
                     throw fail(line, "field \(column + 1) is not UTF-8: save the file as UTF-8")
                 }
                 fields.append(field.isMissing ? .null : .string(text))
             }
         }
         return (line, fields)
-    }
-
-    private func string(_ field: CSVField) -> String? {
-        guard let longSeparator, field.isQuoted else { return String(validating: field.bytes, as: UTF8.self) }
-        return String(validating: Array(field.bytes).replacing([Self.substitute], with: longSeparator), as: UTF8.self)
-    }
-
-    private mutating func append(_ bytes: ArraySlice<UInt8>) {
-        if longSeparator == nil, escapes == nil { return rest += bytes }
-        for byte in bytes {
-            if escapes?.takes(byte, appendingTo: &rest) == true { continue }
-            // The document's own invalid byte stays invalid.
-            rest.append(min(byte, Self.substitute - 1))
-            if let longSeparator, byte == longSeparator.last,
-                rest.suffix(longSeparator.count).elementsEqual(longSeparator)
-            {
-                rest.removeLast(longSeparator.count)
-                rest.append(Self.substitute)
-            }
-        }
     }
 
     private mutating func readBlock() throws(GraphError) {
@@ -93,7 +70,7 @@ package struct CSVRecords {
             try text.read(into: UnsafeMutableRawBufferPointer(buffer))
         }
         isAtEnd = count < block.count
-        append(block[..<count])
+        rest += block[..<count]
         batch = tokenizer.rows(of: &rest, file: 0, isAtEnd: isAtEnd)
         row = 0
     }

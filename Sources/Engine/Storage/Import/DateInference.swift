@@ -29,16 +29,18 @@ final class DateInference: Sendable {
 
     private let columns: [(index: Int, column: ImportColumn)]
     private let arraySeparator: UInt8
+    private let rules: ImportValueRules
     private let scan: Scan
     private let note: @Sendable (String) -> Void
     private let known = Mutex<[Int: [ImportDateFormat]]?>(nil)
 
     init(
-        _ columns: [ImportColumn], arraySeparator: UInt8, scan: @escaping Scan,
+        _ columns: [ImportColumn], arraySeparator: UInt8, _ rules: ImportValueRules, scan: @escaping Scan,
         note: @escaping @Sendable (String) -> Void
     ) {
         self.columns = columns.enumerated().filter(\.element.hasDates).map { ($0, $1) }
         (self.arraySeparator, self.scan, self.note) = (arraySeparator, scan, note)
+        self.rules = rules
     }
 
     /// The formats that are certain for a column.
@@ -56,8 +58,8 @@ final class DateInference: Sendable {
                 for (number, (index, column)) in columns.enumerated() {
                     for row in 0..<batch.rowCount {
                         let field = batch.field(row, index, bytes).bytes
-                        for part in field.split(whereSeparator: { column.isArray && $0 == arraySeparator }) {
-                            Self.add(Array(UnsafeBufferPointer(rebasing: part).withoutBlanks), to: &evidence[number])
+                        for part in column.isArray ? rules.elements(of: field, arraySeparator) : [field] {
+                            Self.add(Array(part.withoutBlanks), to: &evidence[number])
                         }
                     }
                 }

@@ -69,9 +69,7 @@ extension ImportColumn {
             return try array(json)
         }
         var elements: [Value] = []
-        var start = 0
-        for index in 0...bytes.count where index == bytes.count || bytes[index] == arraySeparator {
-            let element = UnsafeBufferPointer(rebasing: bytes[start..<index])
+        for element in rules.elements(of: bytes, arraySeparator) {
             let inner = element.withoutBlanks
             if let value = try plain(element, rules) {
                 elements.append(value)
@@ -80,7 +78,6 @@ extension ImportColumn {
             } else {
                 elements.append(try other(inner, rules))
             }
-            start = index + 1
         }
         return try array(of: elements)
     }
@@ -155,7 +152,10 @@ extension ImportColumn {
             default: return nil
             }
         case .point:
-            let text = String(decoding: bytes, as: UTF8.self)
+            var text = String(decoding: bytes, as: UTF8.self)
+            if text.hasPrefix("point({"), text.hasSuffix("})") {
+                text = String(text.dropFirst("point(".count).dropLast())
+            }
             // The coordinate system that the header names is for points that do not name one themselves.
             if let system = defaults?.system, let end = text.lastIndex(of: "}"), !text.contains("crs"),
                 !text.contains("srid")
@@ -230,7 +230,11 @@ extension ImportColumn {
                 formats = dates.inference.formats(ofColumn: dates.index)
                 if let value = read(in: defaults?.zone) { return .temporal(value) }
             }
-            if defaults?.zone == nil, read(in: .offset(0)) != nil {
+            if defaults?.zone == nil, let value = read(in: .offset(0)) {
+                if rules.readTemporal != nil {
+                    rules.noteAssumedUTC()
+                    return .temporal(value)
+                }
                 throw BadField(
                     text:
                         "\(unfitting(bytes).text): it has no zone. Name one in the header, as in \(name):\(typeName){timezone:UTC}"
@@ -242,6 +246,11 @@ extension ImportColumn {
             }
             if rules.dateFormat == nil, sort.hasDate, formats.allSatisfy({ $0.date(text) == nil }) {
                 advice = ImportDateFormat.advice(text)
+            }
+            if advice == nil, let content = Temporal(asInCypher: text, sort, rules, defaults?.zone),
+                let value = TemporalValue(content)
+            {
+                return .temporal(value)
             }
         case .string, .boolean, .point: break
         }

@@ -1,3 +1,6 @@
+package import GraphModel
+internal import Synchronization
+
 /// The user's settings for the format of import files. A setting that is left out is worked out from the files, if they
 /// show it for certain.
 public struct ImportFormat: Sendable {
@@ -18,6 +21,20 @@ public struct ImportFormat: Sendable {
     /// Returns how many seconds the local time of a time zone is ahead of UTC, or nil for an unknown zone.
     /// `localSeconds` is the local time, in seconds since 1970-01-01T00:00. Used for columns whose header names a zone.
     public var zoneOffset: (@Sendable (_ zone: String, _ localSeconds: Int64) -> Int32?)?
+    /// Reads a form of ISO 8601 that only Cypher knows, such as `2024-W09-4`, in a zone if the text has none. With it, a time
+    /// that gets no zone from the header either is in UTC, as in Cypher.
+    package var readTemporal: TemporalReader?
+    /// These take the place of the separators of ``BulkImporter/Options``, and need not be ASCII.
+    package var separator: Unicode.Scalar?
+    package var arraySeparator: Unicode.Scalar?
+    /// Whether `\"` is a quote within quotes, and `\\` a backslash.
+    package var hasBackslashEscapes: Bool = false
+    package var cleanup: FieldCleanup = FieldCleanup()
+    /// Whether a first column without a name may have values. pandas writes the numbers of its rows there.
+    package var dropsRowNumbers: Bool = false
+
+    package typealias TemporalReader = @Sendable (_ text: String, _ sort: Temporal.Sort, _ zone: String) -> Temporal?
+
     public init() {}
 
     /// Texts that stand for a missing value in columns of numbers, dates and other types except strings, in any letter
@@ -33,6 +50,9 @@ final class ImportValueRules: Sendable {
     let dateFormat: ImportDateFormat?
     let numberFormat: ImportNumberFormat?
     let zoneOffset: (@Sendable (_ zone: String, _ localSeconds: Int64) -> Int32?)?
+    let readTemporal: ImportFormat.TemporalReader?
+    private let longArraySeparator: [UInt8]?
+    private let hasAssumedUTC: Atomic<Bool> = Atomic(false)
 
     /// The rules for values in JSON, which has its own forms for numbers and null.
     static let plain = ImportValueRules(ImportFormat())
@@ -43,6 +63,34 @@ final class ImportValueRules: Sendable {
         dateFormat = format.dateFormat
         numberFormat = format.numberFormat
         zoneOffset = format.zoneOffset
+        readTemporal = format.readTemporal
+        longArraySeparator = format.arraySeparator.map { Array($0.utf8) }
+    }
+
+    func noteAssumedUTC() { hasAssumedUTC.store(true, ordering: .relaxed) }
+
+    /// Messages for the user about the values that were read so far.
+    var notes: [String] {
+        guard hasAssumedUTC.load(ordering: .relaxed) else { return [] }
+        return [
+            "times without a zone are read as UTC; a header can name another, as in at:datetime{timezone:Europe/Oslo}"
+        ]
+    }
+
+    /// The elements of an array, or the labels of a field. Empty ones count.
+    ///
+    /// - Parameter separator: unless the format has one.
+    func elements(of bytes: UnsafeBufferPointer<UInt8>, _ separator: UInt8) -> [UnsafeBufferPointer<UInt8>] {
+        let first = longArraySeparator?.first ?? separator
+        var elements: [UnsafeBufferPointer<UInt8>] = []
+        var start = 0
+        for index in bytes.indices where bytes[index] == first {
+            if let longArraySeparator, !bytes[index...].starts(with: longArraySeparator) { continue }
+            elements.append(UnsafeBufferPointer(rebasing: bytes[start..<index]))
+            start = index + (longArraySeparator?.count ?? 1)
+        }
+        elements.append(UnsafeBufferPointer(rebasing: bytes[start...]))
+        return elements
     }
 
     /// Whether this text stands for a missing value. White space around it must have been removed.

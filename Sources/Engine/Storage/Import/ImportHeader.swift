@@ -44,8 +44,8 @@ package struct ImportColumn: Sendable {
     let isJSON: Bool
     /// The defaults from the header for values that lack a time zone or a coordinate system; usually nil.
     let defaults: ImportDefaults?
-    /// Whether the header has no text for this column.
-    let isNameless: Bool
+    /// Whether the header has no text for this column, and so a value in it is a mistake.
+    var isNameless: Bool
     /// A label for all nodes of the file.
     package var label: String?
     /// Options of the header that mean nothing here.

@@ -103,7 +103,8 @@ final class ImportReader: Sendable {
         for option in columns.flatMap(\.ignoredOptions) { note("{\(option)} in the header has no effect") }
         if settings.format.dateFormat == nil {
             let inference = DateInference(
-                columns, arraySeparator: settings.arraySeparator, scan: rescan(first), note: note)
+                columns, arraySeparator: settings.arraySeparator, ImportValueRules(settings.format),
+                scan: rescan(first), note: note)
             for index in columns.indices where columns[index].hasDates { columns[index].dates = (inference, index) }
         }
         let nameless = columns.indices.filter { columns[$0].isNameless }.map { "\($0 + 1)" }
@@ -116,6 +117,7 @@ final class ImportReader: Sendable {
         if !nameless.isEmpty {
             note("column \(nameless.joined(separator: ", ")) has no name in the header and is left out")
         }
+        if settings.format.dropsRowNumbers, columns[0].isNameless { columns[0].isNameless = false }
         return (first, columns)
     }
 
@@ -147,7 +149,7 @@ final class ImportReader: Sendable {
             for (file, path) in options.paths.enumerated() {
                 var text = try ImportText(
                     path, fileSystem, blockByteCount: options.blockByteCount, encoding: options.encoding,
-                    quote: options.table?.quote)
+                    quote: options.table?.quote, rewriter: options.table?.rewriter)
                 var tokenizer = CSVTokenizer(lineSeparator: 0)
                 var notes = text.note.map { [$0] } ?? []
                 var layout: CSVDialect?
@@ -224,6 +226,7 @@ final class ImportReader: Sendable {
             var batch = tokenizer.rows(of: &bytes, file: file, isAtEnd: isAtEnd)
             batch.consumedByteCount = earlier + text.consumedByteCount
             if batch.rowCount == 0 { continue }
+            options.table?.cleanup.apply(to: &batch, columnCount: tokenizer.columnCount)
             state.withLock { $0.prepare }?(&batch)
             let isWanted: Bool? = state.wait { state -> Bool? in
                 if state.isStopped { return false }

@@ -31,7 +31,7 @@ package final class ImportRowReader {
     /// How many fields had a text that stands for a missing value.
     package private(set) var nullFieldCount = 0
     /// Messages for the user about the way in which the files were read so far.
-    package var notes: [String] { reader.notes }
+    package var notes: [String] { reader.notes + rules.notes }
 
     /// Reads the header.
     ///
@@ -135,7 +135,7 @@ package final class ImportRowReader {
                 values.append(.list(try ImportColumn.labels(inJSON: field.name).map { .string($0) }))
             case .label:
                 var labels: [Value] = []
-                for part in field.name.split(separator: arraySeparator) {
+                for part in rules.elements(of: field.name, arraySeparator) {
                     let text = String(decoding: part, as: UTF8.self)
                     let label = field.isQuoted ? text : text.withoutBlanks
                     if !label.isEmpty { labels.append(.string(StringValue(label))) }

@@ -2,8 +2,8 @@ package import FileSystem
 package import GraphModel
 internal import Gzip
 
-/// The bytes of an input file, in order. If the file is compressed with gzip, they are decompressed; its first two
-/// bytes show that, not its name. The path `-` means standard input.
+/// The bytes of an input file, in order. If the file is compressed with gzip or is a ZIP archive, they are decompressed;
+/// its first bytes show that, not its name. The path `-` means standard input.
 struct ImportSource {
     private let origin: DocumentBytes
     /// The code of the error for compressed data that is damaged.
@@ -13,17 +13,17 @@ struct ImportSource {
     private let path: String
     private var offset: UInt64 = 0
     private var inflater: Inflater?
+    private var archive: ZipReader?
     private var packed: [UInt8] = []
     private var isAtEnd = false
 
     /// The size of the file on disk, in bytes; 0 for a stream.
     private(set) var byteCount: UInt64 = 0
     /// How many bytes of the file have been read so far.
-    var consumedByteCount: UInt64 { offset }
+    var consumedByteCount: UInt64 { archive?.consumedByteCount ?? offset }
 
     /// Files that are no text, by their first bytes.
     private static let otherFormats: [[UInt8]: String] = [
-        [0x50, 0x4B, 0x03, 0x04]: "a ZIP archive: unpack it; or, if it is a spreadsheet, save it as CSV",
         [0xD0, 0xCF, 0x11, 0xE0]: "an Office document: save it as CSV",
         [0x28, 0xB5, 0x2F, 0xFD]: "compressed with zstd: decompress it, or use gzip",
         [0xFD, 0x37, 0x7A, 0x58]: "compressed with xz: decompress it, or use gzip",
@@ -76,6 +76,7 @@ struct ImportSource {
         let count = try magic.withUnsafeMutableBufferPointer { buffer throws(GraphError) in try bytes(.init(buffer)) }
         ahead = Array(magic[..<count])
         if let kind = Self.otherFormats[ahead] { throw GraphError(.externalResource, "\(name) is \(kind)") }
+        if ahead == ZipReader.magic { archive = try ZipReader(bytes, name: name) }
         if ahead.starts(with: [0x1F, 0x8B]) {
             inflater = Inflater()
             packed = [UInt8](repeating: 0, count: max(blockByteCount / 4, 4096))
@@ -84,6 +85,7 @@ struct ImportSource {
 
     /// Fills the buffer. Returns how many bytes it holds, fewer than fit only at the end of the input.
     mutating func read(into buffer: UnsafeMutableRawBufferPointer) throws(GraphError) -> Int {
+        if let archive { return try archive.read(into: buffer) }
         guard let inflater else { return try readPacked(into: buffer) }
         var done = 0
         while done < buffer.count && !isAtEnd {
@@ -136,9 +138,9 @@ package func isReadOnce(_ path: String, _ fileSystem: any FileSystem = POSIXFile
     path == standardInputPath || fileSystem is POSIXFileSystem && StreamedFile.isAt(path)
 }
 
-/// The content of a document, decompressed if it is compressed with gzip.
+/// The content of a document, decompressed if it is compressed with gzip or is the only file of a ZIP archive.
 ///
-/// - Throws: `.externalResource` for archives and other files that are no text.
+/// - Throws: `.externalResource` for other archives, and files that are no text.
 package func unpacked(_ bytes: @escaping DocumentBytes, name: String) throws(GraphError) -> DocumentBytes {
     var source = try ImportSource(bytes, name: name, blockByteCount: 256 << 10)
     return { buffer throws(GraphError) in try source.read(into: buffer) }

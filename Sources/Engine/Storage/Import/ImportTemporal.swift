@@ -19,6 +19,16 @@ enum ImportZone: Equatable, Sendable {
             self = .named(text)
         }
     }
+
+    /// As Cypher names it.
+    var text: String {
+        switch self {
+        case .named(let name): return name
+        case .offset(let seconds):
+            let fields = [seconds.magnitude / 3600, seconds.magnitude / 60 % 60, seconds.magnitude % 60]
+            return (seconds < 0 ? "-" : "+") + fields.map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
+        }
+    }
 }
 
 extension Temporal.Sort {
@@ -82,6 +92,22 @@ extension Temporal {
         self = value
     }
 
+    /// Reads the other forms of ISO 8601, such as `20240229`, `2024-W09-4` and `P0.5D`.
+    init?(asInCypher text: [UInt8], _ sort: Sort, _ rules: ImportValueRules, _ zone: ImportZone?) {
+        // A spreadsheet's number of a day, such as 45351, would be January of the year 4535. A named format may not fit by mistake.
+        let digitCount = text.prefix { (0x30...0x39).contains($0) }.count
+        let beginsWithDate = digitCount == 8 || digitCount == 4 && text.dropFirst(4).first == UInt8(ascii: "-")
+        guard let read = rules.readTemporal, !sort.hasDate || beginsWithDate, rules.dateFormat == nil else {
+            return nil
+        }
+        let string = String(decoding: text, as: UTF8.self)
+        guard let value = read(string, sort, zone?.text ?? "Z") else { return nil }
+        if zone == nil, read(string, sort, "+01:00") != value { rules.noteAssumedUTC() }
+        // The offset of a named zone depends on the day.
+        if sort == .time, case .named? = zone { return nil }
+        self = value
+    }
+
     /// Converts a local time in the zone that the column's header names.
     private static func instant(_ text: [UInt8], _ zone: ImportZone?, _ rules: ImportValueRules) -> Temporal? {
         guard let zone, case .localDateTime(let seconds, let nanoseconds)? = Temporal(utf8: text[...], .localDateTime)
@@ -92,8 +118,13 @@ extension Temporal {
                 seconds: seconds - Int64(offset), nanoseconds: nanoseconds, offsetSeconds: offset, zone: nil)
         case .named(let name):
             guard let offset = rules.zoneOffset?(name, seconds) else { return nil }
+            // A time that the clocks have skipped is moved on by as much as they were. It has the later offset, like the times
+            // behind it, but that much earlier it was still the old one.
+            let old = rules.zoneOffset?(name, seconds - 86400) ?? offset
+            let isSkipped = old < offset && rules.zoneOffset?(name, seconds - Int64(offset - old)) == old
             return .dateTime(
-                seconds: seconds - Int64(offset), nanoseconds: nanoseconds, offsetSeconds: offset, zone: name)
+                seconds: seconds - Int64(isSkipped ? old : offset), nanoseconds: nanoseconds, offsetSeconds: offset,
+                zone: name)
         }
     }
 

@@ -7,6 +7,7 @@ struct ImportText {
     private var source: ImportSource
     /// nil when the file is UTF-8.
     private var decoder: TextDecoder?
+    private var rewriter: DialectRewriter?
     /// Whether lines end with `\r` alone, as on old Macs.
     private let hasOnlyReturns: Bool
     /// Text that was read but not handed out yet.
@@ -32,14 +33,17 @@ struct ImportText {
     ///   - quote: the character around fields that may contain line breaks; nil for none.
     /// - Throws: `.argumentError` when the file cannot be opened.
     init(
-        _ path: String, _ fileSystem: any FileSystem, blockByteCount: Int, encoding: TextEncoding?, quote: UInt8?
+        _ path: String, _ fileSystem: any FileSystem, blockByteCount: Int, encoding: TextEncoding?, quote: UInt8?,
+        rewriter: DialectRewriter?
     ) throws(GraphError) {
         try self.init(
             try ImportSource(path, fileSystem, blockByteCount: blockByteCount), name: path, encoding: encoding,
-            quote: quote)
+            quote: quote, rewriter: rewriter)
     }
 
-    init(_ source: ImportSource, name path: String, encoding: TextEncoding?, quote: UInt8?) throws(GraphError) {
+    init(_ source: ImportSource, name path: String, encoding: TextEncoding?, quote: UInt8?, rewriter: DialectRewriter?)
+        throws(GraphError)
+    {
         var source = source
         let head = try Self.read(&source, Self.headByteCount)
         isAtEnd = head.count < Self.headByteCount
@@ -58,10 +62,18 @@ struct ImportText {
             ready = decoded
         }
         self.source = source
-        isDeclared = encoding != nil || found != .utf8
+        // A rewritten separator is no UTF-8, and would be taken for a sign of another encoding.
+        isDeclared = encoding != nil || found != .utf8 || rewriter?.hasLongSeparator == true
         note = found != .utf8 && encoding == nil ? "\(path): read as \(found)" : nil
         hasOnlyReturns = Self.hasOnlyReturns(ready, quote)
         if hasOnlyReturns { ready.withUnsafeMutableBytes { Self.turnReturns($0) } }
+        self.rewriter = rewriter
+        ready = rewritten(ready)
+    }
+
+    private mutating func rewritten(_ text: [UInt8]) -> [UInt8] {
+        let isLast = isAtEnd
+        return rewriter?.rewrite(text, isLast: isLast) ?? text
     }
 
     /// Whether the first line ends with a `\r` without a `\n` behind it.
@@ -100,7 +112,7 @@ struct ImportText {
         var done = takeReady(into: buffer)
         while done < buffer.count, !isAtEnd {
             let rest = UnsafeMutableRawBufferPointer(rebasing: buffer[done...])
-            guard var decoder else {
+            guard decoder != nil || rewriter != nil else {
                 let count = try source.read(into: rest)
                 isAtEnd = count < rest.count
                 if hasOnlyReturns { Self.turnReturns(UnsafeMutableRawBufferPointer(rebasing: rest[..<count])) }
@@ -109,11 +121,15 @@ struct ImportText {
             let bytes = try Self.read(&source, Self.headByteCount)
             isAtEnd = bytes.count < Self.headByteCount
             let isLast = isAtEnd
-            var text: [UInt8] = []
-            bytes.withUnsafeBufferPointer { decoder.decode($0, isAtEnd: isLast, into: &text) }
+            var text = bytes
+            if var decoder {
+                text = []
+                bytes.withUnsafeBufferPointer { decoder.decode($0, isAtEnd: isLast, into: &text) }
+                self.decoder = decoder
+            }
             if hasOnlyReturns { text.withUnsafeMutableBytes { Self.turnReturns($0) } }
-            self.decoder = decoder
-            (ready, readyStart) = (text, 0)
+            ready = rewritten(text)
+            readyStart = 0
             done += takeReady(into: rest)
         }
         return done
