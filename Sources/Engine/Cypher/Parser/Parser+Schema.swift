@@ -46,6 +46,7 @@ extension Parser {
             throw fail(
                 "this kind of \(isIndex ? "index" : "constraint") takes one property, not \(keys.count)", at: offset)
         }
+        let filterKeys = variant.isSearch && !variant.isFullText ? try filterKeys(beside: keys) : []
         var options: Expression?
         if acceptWord("OPTIONS") {
             guard isNext(.openBrace) || isNext(.dollar) else { throw expected("a map of options") }
@@ -53,7 +54,8 @@ extension Parser {
         }
         if let options, !variant.isSearch { noteIgnored(options) }
         return SchemaCommand(
-            action: .create(name: name, rule, on: targets[0], keys: keys, ifNotExists: ifNotExists), offset: offset,
+            action: .create(name: name, rule, on: targets[0], keys: keys + filterKeys, ifNotExists: ifNotExists),
+            offset: offset,
             hasLegacySyntax: hasLegacySyntax, nameParameter: isParameter ? name : nil, variant: variant,
             otherTargets: targets.dropFirst().map(\.name), options: variant.isSearch ? options : nil)
     }
@@ -126,10 +128,14 @@ extension Parser {
             try expect(.each)
             return try bracketedKeys()
         }
-        let keys = try keys()
-        // Neo4j needs to know the properties of filters. Here a filter may use any.
-        if variant.isSearch, accept(.with) { _ = try bracketedKeys() }
-        return keys
+        return try keys()
+    }
+
+    /// `WITH [n.a, n.b]` of a vector index. A filter may use any property here, but Neo4j needs them in an export.
+    private mutating func filterKeys(beside indexedKeys: [String]) throws(GraphError) -> [String] {
+        guard accept(.with) else { return [] }
+        var seen = Set(indexedKeys)
+        return try bracketedKeys().filter { seen.insert($0).inserted }
     }
 
     private mutating func bracketedKeys() throws(GraphError) -> [String] {
