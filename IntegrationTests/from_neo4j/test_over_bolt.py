@@ -13,6 +13,7 @@ PASSWORD = "of the old server"
 GRAPH = [
     "CREATE CONSTRAINT key FOR (p:Person) REQUIRE p.id IS NODE KEY",
     "CREATE CONSTRAINT since FOR ()-[k:KNOWS]-() REQUIRE k.since IS NOT NULL",
+    "CREATE CONSTRAINT kind FOR (p:Person) REQUIRE p.name IS :: STRING | LIST<ZONED DATETIME NOT NULL>",
     "CREATE INDEX names FOR (p:Person) ON (p.name, p.id)",
     "UNWIND range(1, 5000) AS i CREATE (:Person {id: i, name: 'p' + i})-[:KNOWS {since: i}]->(:Thing:Other {id: i})",
     "MATCH (p:Person) WHERE p.id % 3 = 0 DETACH DELETE p",
@@ -35,14 +36,18 @@ def old(tmp_path_factory):
 
 
 @contextlib.contextmanager
-def relay(port, offer=None, byte_count=1 << 40):
-    """The port of a relay for one client. It may change what versions that offers, or cut the answers off."""
+def relay(port, offer=None, byte_count=1 << 40, meanwhile=None):
+    """The port of a relay for one client. It may change what versions that offers, cut the answers off, or do something
+    amid them."""
 
-    def copy(source, target, left=1 << 40):
+    def copy(source, target, left=1 << 40, then=None):
         with contextlib.suppress(OSError):
             while left > 0 and (data := source.recv(min(left, 1 << 16))):
                 target.sendall(data)
                 left -= len(data)
+            if then:
+                then()
+                return copy(source, target)
             target.shutdown(socket.SHUT_RDWR)
 
     def serve():
@@ -50,7 +55,7 @@ def relay(port, offer=None, byte_count=1 << 40):
             greeting = client.recv(20, socket.MSG_WAITALL)
             server.sendall(greeting[:4] + offer.ljust(16, b"\0") if offer else greeting)
             threading.Thread(target=copy, args=(client, server), daemon=True).start()
-            copy(server, client, byte_count)
+            copy(server, client, byte_count, meanwhile)
 
     with socket.create_server(("127.0.0.1", 0)) as listener:
         threading.Thread(target=serve, daemon=True).start()
@@ -89,6 +94,33 @@ def test_what_the_account_may_not_see_is_named(old, tmp_path):
     done = imported(tmp_path, old.bolt, NEO4J_USERNAME="bob", NEO4J_PASSWORD="his own password")
     old.ask("DROP USER bob")
     assert done.left_out == ["users"] and done.counts[1] == 3334
+
+
+def test_a_commit_during_the_import_is_noticed(old, tmp_path):
+    change = lambda: old.ask("MATCH (t:Thing {id: 1}) SET t.isChanged = true")
+    with relay(old.bolt, byte_count=100_000, meanwhile=change) as port:
+        done = imported(tmp_path, port)
+    assert "transactions that were committed during the import" in done.left_out
+
+
+def test_a_user_whose_denials_stay_behind_gets_no_role(old, tmp_path):
+    for statement in [
+        "CREATE USER eve SET PASSWORD 'her own password'",
+        "CREATE ROLE outsider",
+        "DENY TRAVERSE ON GRAPH * NODES Person TO outsider",
+        "GRANT ROLE reader, outsider TO eve",
+        "CREATE ROLE unused AS COPY OF reader",
+        "CREATE DATABASE films",
+    ]:
+        old.ask(statement)
+    done = imported(tmp_path, old.bolt)
+    for statement in ["DROP USER eve", "DROP ROLE outsider", "DROP ROLE unused", "DROP DATABASE films"]:
+        old.ask(statement)
+    assert done.left_out == ["the role outsider of eve", "all roles of eve", "passwords"]
+    assert done.left_beside == ["the user neo4j", "the role unused", "the database films"]
+    with done.served(password="of the new server") as new:
+        roles = dict(new.ask("SHOW USERS YIELD user, roles"))
+    assert roles["eve"] == [] and "admin" in roles["ada"]
 
 
 def test_failures_leave_no_store(old, tmp_path):

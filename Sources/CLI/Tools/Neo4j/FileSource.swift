@@ -1,7 +1,9 @@
 internal import Cypher
+internal import FileSystem
 internal import GraphModel
 internal import Neo4jStore
 internal import QueryEngine
+internal import Security
 internal import Storage
 
 /// A Neo4j database in files. Its nodes and relationships keep their ids.
@@ -9,6 +11,7 @@ struct FileSource: Neo4jSource {
     let name: String
     private let path: String
     private let files: Neo4jStore
+    private let scratch: String
     private let options: Neo4jImportTool.Options
     private let progress: ProgressDisplay
 
@@ -18,9 +21,10 @@ struct FileSource: Neo4jSource {
         _ path: String, _ options: Neo4jImportTool.Options, scratch: String, _ progress: ProgressDisplay
     ) throws(GraphError) {
         files = try Neo4jStore(
-            path, database: options.database, scratch: scratch,
+            path, database: options.database, scratch: scratch, whileRunning: options.whileRunning,
             zonedTime: Temporal.dateTime(seconds:nanoseconds:inZone:),
-            onUnpacking: { progress.update(stage: "unpacking", part: $0, rowCount: nil) })
+            onProgress: { progress.update(stage: $0, part: $1, rowCount: nil) })
+        self.scratch = scratch
         name = "\(files.directory ?? path) (\(files.formatName))"
         (self.path, self.options, self.progress) = (path, options, progress)
     }
@@ -31,6 +35,15 @@ struct FileSource: Neo4jSource {
 
     func copyRest(into store: ImportedStore) throws(GraphError) {
         do throws(GraphError) { try copySchemaAndIndexes(into: store) } catch { throw withSource(error) }
+        let surroundings = Neo4jSurroundings(
+            of: files.directory, scratch: scratch + "-system", whileRunning: options.whileRunning)
+        store.leftBeside += surroundings.otherDatabases
+        guard options.withUsers else { return store.leftBeside += surroundings.omittedUsers }
+        for account in try surroundings.accounts(noting: &store.omissions) {
+            try store.change { transaction throws(GraphError) in try transaction.changeAccounts { $0.set(account) } }
+            store.users.append(account.name)
+        }
+        store.notes.append("the users log in once the server has dbms.security.auth_enabled=true")
     }
 
     /// The new store does not know where a value that it refuses came from.
@@ -92,10 +105,14 @@ struct FileSource: Neo4jSource {
         }
     }
 
+    private static func note(on replay: Neo4jStore.Replay) -> String {
+        let state = replay.wasRunning ? "what Neo4j commits from now on is not here" : "the store was not shut down"
+        let last = replay.last.map { ", up to number \($0.transactionID) of \(timestampText($0.time))" }
+        return "\(state): \(replay.transactionCount) transactions of its log were replayed\(last ?? "")"
+    }
+
     private func copySchemaAndIndexes(into store: ImportedStore) throws(GraphError) {
-        if let count = files.replayedTransactionCount {
-            store.notes.append("the store was not shut down: \(count) transactions of its log were replayed")
-        }
+        if let replay = files.replay { store.notes.append(Self.note(on: replay)) }
         for (key, value) in try files.readGraphProperties() {
             store.omissions.append(
                 Omission(

@@ -13,6 +13,8 @@ final class ImportedStore {
     private var rules: [(entry: SchemaEntry, name: String)] = []
 
     var omissions: [Omission] = []
+    /// See ``Neo4jImportReport/leftBeside``.
+    var leftBeside: [Omission] = []
     var notes: [String] = []
     var namedIndexes: [Neo4jImportReport.NamedIndex] = []
     var users: [String] = []
@@ -61,7 +63,7 @@ final class ImportedStore {
             try commit()
         }
         for entry in entries where !order.contains(entry.kind) {
-            omissions.append(Omission(entry.description, why: "Martlet does not have this kind"))
+            omissions.append(Omission(ofKindThatIsLacking: entry))
         }
     }
 
@@ -108,6 +110,7 @@ final class ImportedStore {
         try store.checkpoint()
         store.close()
         (report.omissions, report.notes, report.namedIndexes, report.users) = (omissions, notes, namedIndexes, users)
+        report.leftBeside = leftBeside
     }
 
     func close() { store.close() }

@@ -18,6 +18,8 @@ package struct Neo4jImportReport {
     var namedIndexes: [NamedIndex] = []
     var users: [String] = []
     var omissions: [Omission] = []
+    /// What Neo4j has beside the database that was asked for, such as other databases. It does not make an import incomplete.
+    var leftBeside: [Omission] = []
     var notes: [String] = []
     var seconds = 0.0
 
@@ -39,43 +41,24 @@ package struct Neo4jImportReport {
             "time            \(ProgressDisplay.oneDecimal(seconds)) s, \(ProgressDisplay.grouped(Int(rowsPerSecond))) rows/s"
         )
         lines += notes.map { "note            \($0)" }
-        lines += omissions.map { "LEFT OUT        \($0.what): \($0.why)" }
-        if isComplete { lines.append("nothing was left out") }
-        // Names come from the files, and must not steer a terminal.
-        return lines.map {
-            String(
-                String.UnicodeScalarView($0.unicodeScalars.map { $0.properties.generalCategory == .control ? "?" : $0 })
-            )
-        }.joined(separator: "\n")
+        lines += Omission.lines(omissions, beside: leftBeside)
+        return lines.map(\.printable).joined(separator: "\n")
     }
 
     /// One object.
     package var json: String {
         var json = JSONWriter(.manual)
-        func objects<Element>(_ key: String, _ elements: [Element], _ fields: (Element, inout JSONWriter) -> Void) {
-            json.key(key)
-            json.beginList()
-            for element in elements {
-                json.beginObject()
-                fields(element, &json)
-                json.endObject()
-            }
-            json.endList()
-        }
         json.beginObject()
         json.field("from", source)
         ImportTool.writeCounts(graph, into: &json)
         json.field("schema", schema)
-        objects("named_indexes", namedIndexes) { index, json in
+        json.objects("named_indexes", namedIndexes) { index, json in
             json.field("name", index.name)
             json.field("of", index.isOfNodes ? "nodes" : "relationships")
             json.field("entries", index.entryCount)
         }
         json.field("users", users)
-        objects("left_out", omissions) { omission, json in
-            json.field("what", omission.what)
-            json.field("why", omission.why)
-        }
+        Omission.write(omissions, beside: leftBeside, into: &json)
         json.field("notes", notes)
         json.field("peak_memory_bytes", peakResidentByteCount())
         json.field("seconds", seconds)

@@ -1,4 +1,3 @@
-package import BoltClient
 internal import FileSystem
 package import GraphModel
 internal import Storage
@@ -8,7 +7,7 @@ package enum Neo4jImportTool {
     package enum Source: Sendable {
         /// A store's directory, or a dump.
         case files(String)
-        case server(Destination, user: String?, password: String?)
+        case server(BoltLogin)
     }
 
     /// What the settings of Neo4j say of an automatic index.
@@ -24,6 +23,10 @@ package enum Neo4jImportTool {
         let directory: String
         /// Which of several databases; nil for the usual one.
         package var database: String?
+        /// Whether to read the files of a Neo4j that runs.
+        package var whileRunning: Bool = false
+        /// Whether to take the users along that lie beside the files.
+        package var withUsers: Bool = false
         /// nil where the settings are not known.
         package var automaticIndexes: (nodes: AutomaticIndex, relationships: AutomaticIndex)?
         /// As for ``ImportTool/Options/memory``.
@@ -44,9 +47,8 @@ package enum Neo4jImportTool {
                 onProgress: { progress.update(stage: $0.stage, part: $0.part, rowCount: $0.rowCount) })
             let source: any Neo4jSource =
                 switch options.source {
-                case .files(let path): try FileSource(path, options, scratch: work + "/dump", progress)
-                case .server(let server, let user, let password):
-                    try BoltSource(server, user: user, password: password, database: options.database, progress)
+                case .files(let path): try FileSource(path, options, scratch: work + "/neo4j", progress)
+                case .server(let login): try BoltSource(login, database: options.database, progress)
                 }
             var report = Neo4jImportReport(source: source.name, try source.copyGraph(into: importer))
             let store = try ImportedStore(work + "/store", progress)
