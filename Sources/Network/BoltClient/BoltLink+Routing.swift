@@ -28,6 +28,13 @@ extension BoltLink {
         return first
     }
 
+    /// Where else a database may be found; none unless the destination is routed.
+    package func alternatives(to destination: Destination, database: String?) throws -> [Destination] {
+        guard case .server(let address, let security, true) = destination else { return [] }
+        let context = Value(fields: ["address": .string("\(address)")])
+        return try servers(of: database, context).map { .server($0, security, isRouted: true) }
+    }
+
     /// Writers, then readers; none if the server gives no routing table.
     private func servers(of database: String?, _ context: Value) throws -> [HostPort] {
         send(.route, context, .list([]), Value(fields: database.map { ["db": .string($0)] } ?? [:]))
