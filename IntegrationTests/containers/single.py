@@ -49,11 +49,18 @@ def check_commands(net, directory):
 
     # As a named volume, which has the mode of the image's directory.
     shutil.copytree(IMAGE / "data", directory / "named")
-    script = "neo4j-admin dbms set-initial-password 'correct horse' && exec /startup/docker-entrypoint.sh neo4j"
+    (directory / "named/people.csv").write_text("name:ID\nAda\n")
+    steps = [
+        "neo4j-admin dbms set-initial-password 'correct horse'",
+        "neo4j-admin database import full --nodes=Person=/data/people.csv --overwrite-destination neo4j",
+        "exec /startup/docker-entrypoint.sh neo4j",
+    ]
+    script = " && ".join(steps)
     service = {"environment": {}, "mounts": {"/data": directory / "named"}, "user": "neo4j"}
     server = Container(net, 5, directory / "user", service | {"command": ["sh", "-c", script]})
     server.until_started()
-    server.run("/var/lib/neo4j/bin/cypher-shell", "-u", "neo4j", "-p", PASSWORD, "RETURN 1")
+    question = "MATCH (p:Person) RETURN p.name"
+    assert "Ada" in server.run("/var/lib/neo4j/bin/cypher-shell", "-u", "neo4j", "-p", PASSWORD, question)
     server.stop()
 
 

@@ -344,7 +344,10 @@ answers_to_neo4j() {
         inside neo4j info | grep '^org.neo4j.server.database.location=/var/lib/martlet/graph.db ' &&
         inside neo4j-backup -full -from "single://127.0.0.1:$(sed -n 's/.*BACKUP_PORT=//p' "$root/etc/default/martlet")" -to /tmp/backup \
             --secret-file /var/lib/martlet/graph.db.secret &&
-        inside neo4j stop && ! inside neo4j status && inside neo4j start && serves_within
+        inside neo4j stop && ! inside neo4j status &&
+        inside sh -c 'printf "name:ID\nAda\n" >/tmp/people.csv' &&
+        inside neo4j-admin database import full neo4j --nodes=/tmp/people.csv --overwrite-destination &&
+        inside neo4j start && serves_within
 }
 
 backs_up_on_a_timer() {

@@ -7,7 +7,8 @@ internal import ServerRuntime
 /// `martlet admin`: what an operator does beside a server.
 struct AdminCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "admin", abstract: "Prepare a server.", subcommands: [SetInitialPassword.self])
+        commandName: "admin", abstract: "Prepare a server.",
+        subcommands: [SetInitialPassword.self, AdminDatabaseCommand.self])
 
     struct SetInitialPassword: ParsableCommand {
         static let configuration = CommandConfiguration(
