@@ -12,6 +12,9 @@ struct ExportCommand: AsyncParsableCommand {
             What is written is the graph as one transaction sees it; writers go on meanwhile. csv makes a directory of \
             files that martlet import reads again, jsonl one file that martlet import --upsert and --into read with \
             --json-lines, cypher one file of statements, each on a line. A file has its name once it is complete.
+
+            For the way back to Neo4j, neo4j-cypher makes a script for cypher-shell, and neo4j-csv a directory for \
+            neo4j-admin database import full.
             """)
 
     @Argument(
@@ -29,10 +32,10 @@ struct ExportCommand: AsyncParsableCommand {
     var store: String?
 
     @Option(
-        help: "csv, jsonl or cypher.",
+        help: "csv, jsonl or cypher. For Neo4j: neo4j-csv or neo4j-cypher.",
         transform: { text in
             guard let format = ExportTool.Format(rawValue: text) else {
-                throw ValidationError("\(text): expected csv, jsonl or cypher")
+                throw ValidationError("\(text): expected csv, jsonl or cypher, neo4j-csv or neo4j-cypher")
             }
             return format
         })

@@ -4,6 +4,8 @@ package import GraphModel
 package enum CypherWriter {
     /// For `martlet export`: every name is quoted, and a statement fits on one line.
     case script
+    /// The same in the forms that Neo4j 5.26 and 2026.08 take.
+    case scriptForNeo4j
     /// As `apoc.export.cypher` writes; clients compare its output.
     case apoc
 
@@ -26,10 +28,10 @@ package enum CypherWriter {
         _ ruleName: String, tokens: [String], isForNodes: Bool, keys: [String], requires requirement: Requirement?,
         indexType: String = "RANGE", config: [(key: String, value: Value)] = []
     ) -> String {
-        let variable = self == .script ? "x" : !isForNodes ? "rel" : requirement == nil ? "n" : "node"
+        let variable = self != .apoc ? "x" : !isForNodes ? "rel" : requirement == nil ? "n" : "node"
         let token = tokens.map(name).joined(separator: "|")
         let pattern = isForNodes ? "(\(variable):\(token))" : "()-[\(variable):\(token)]-()"
-        let target = "\(name(ruleName))\(self == .script ? " IF NOT EXISTS" : "") FOR \(pattern)"
+        let target = "\(name(ruleName))\(self != .apoc ? " IF NOT EXISTS" : "") FOR \(pattern)"
         let list = keys.map { "\(variable).\(name($0))" }.joined(separator: ", ")
         guard let requirement else {
             return "CREATE \(self == .apoc || indexType != "RANGE" ? indexType + " " : "")INDEX \(target) "
@@ -50,9 +52,13 @@ package enum CypherWriter {
     package func indexSubject(
         _ variable: String, _ keys: [String], _ indexType: String, _ config: [(key: String, value: Value)]
     ) -> String {
-        let list = keys.map { "\(variable).\(name($0))" }.joined(separator: ", ")
-        return (indexType == "FULLTEXT" ? "ON EACH [\(list)]" : "ON (\(list))")
-            + (config.isEmpty ? "" : " OPTIONS {indexConfig: \(map(config))}")
+        let properties = keys.map { "\(variable).\(name($0))" }
+        let list = properties.joined(separator: ", ")
+        var subject = indexType == "FULLTEXT" ? "ON EACH [\(list)]" : "ON (\(list))"
+        if indexType == "VECTOR", properties.count > 1 {
+            subject = "ON \(properties[0]) WITH [\(properties.dropFirst().joined(separator: ", "))]"
+        }
+        return subject + (config.isEmpty ? "" : " OPTIONS {indexConfig: \(map(config))}")
     }
 
     package func map(_ properties: [(String, Value)]) -> String { "{\(entries(properties))}" }
@@ -75,13 +81,18 @@ package enum CypherWriter {
             if number.isInfinite { return number < 0 ? "(-1.0 / 0.0)" : "(1.0 / 0.0)" }
             return self == .apoc ? number.javaString : number.description
         case .string(let string): return quoted(string.text)
-        case .temporal(let temporal): return "\("\(temporal.content.sort)".lowercased())('\(temporal.description)')"
+        case .temporal(let temporal):
+            // Java's rules for a zone may give another offset, and Neo4j then refuses the text.
+            if self == .scriptForNeo4j, case .dateTime(let seconds, let nanoseconds, _, let zone?) = temporal.content {
+                return "datetime({epochSeconds: \(seconds), nanosecond: \(nanoseconds), timezone: \(quoted(zone))})"
+            }
+            return "\("\(temporal.content.sort)".lowercased())('\(temporal.description)')"
         case .point(let point):
             var fields = zip(["x", "y", "z"], point.coordinates).map { "\($0): \(literal(.float($1)))" }
             fields.insert("srid: \(point.system.rawValue)", at: self == .apoc ? fields.count : 0)
             return "point({\(fields.joined(separator: ", "))})"
         case .bytes(let bytes): return "[\(bytes.bytes.map { String(Int8(bitPattern: $0)) }.joined(separator: ", "))]"
-        case .list(let list) where list.coordinateType != nil:
+        case .list(let list) where list.coordinateType != nil && self != .scriptForNeo4j:
             return
                 "vector(\(literal(.list(list.elements))), \(list.elements.count), \(list.coordinateType?.name ?? ""))"
         case .list(let list): return "[\(list.elements.map(literal).joined(separator: ", "))]"

@@ -132,13 +132,15 @@ package struct RuleText {
     }
 
     package func constraintCreation(_ kind: Constraint.Kind) -> String {
-        let requirement =
-            switch kind {
-            case .uniqueness: "IS UNIQUE"
-            case .existence: "IS NOT NULL"
-            case .propertyType: "IS :: \(rule.variant.propertyType?.description ?? "")"
-            case .key: rule.entity == .node ? "IS NODE KEY" : "IS RELATIONSHIP KEY"
-            }
-        return "CREATE CONSTRAINT \(rule.name.cypherName) FOR \(pattern) REQUIRE \(properties) \(requirement)"
+        "CREATE CONSTRAINT \(rule.name.cypherName) FOR \(pattern) REQUIRE \(properties) \(requirement(kind))"
+    }
+
+    package func requirement(_ kind: Constraint.Kind) -> String {
+        switch kind {
+        case .uniqueness: "IS UNIQUE"
+        case .existence: "IS NOT NULL"
+        case .propertyType: "IS :: \(rule.variant.propertyType?.description ?? "")"
+        case .key: rule.entity == .node ? "IS NODE KEY" : "IS RELATIONSHIP KEY"
+        }
     }
 }

@@ -157,7 +157,12 @@ package struct GraphMLReader {
                     try skipElement()
                     continue
                 }
-                guard seen.insert(CodeUnitKey(id)).inserted else { throw fail("the key \"\(id)\" is there twice") }
+                guard seen.insert(CodeUnitKey(id)).inserted else {
+                    // APOC writes a property `label` behind the type, under the same key. It reads only the type, too.
+                    guard element.isEdge, id == "label" else { throw fail("the key \"\(id)\" is there twice") }
+                    try skipElement()
+                    continue
+                }
                 if let text = try content() { element.properties.append((key.name, try value(text, key))) }
             case "graph", "port":
                 throw fail("<\(name)> inside of \(element.isEdge ? "an edge" : "a node") cannot be kept")

@@ -7,7 +7,9 @@ package func xmlEscaped(_ string: String, escapesQuotes: Bool = true) -> String 
         case "<": result += "&lt;"
         case ">": result += "&gt;"
         case "\"" where escapesQuotes: result += "&quot;"
-        case "\t", "\n", "\r": result.unicodeScalars.append(scalar)
+        // A reader would make a line feed of it.
+        case "\r": result += "&#xd;"
+        case "\t", "\n": result.unicodeScalars.append(scalar)
         case "\u{0}"..<"\u{20}", "\u{FFFE}", "\u{FFFF}": break
         default: result.unicodeScalars.append(scalar)
         }

@@ -21,6 +21,12 @@ extension Command {
                     "SHOW SERVERS; CALL dbms.components(); RETURN COUNT { () } AS nodes, COUNT { ()-->() } AS relationships"
             )
         },
+        Command("schema", "await", "Wait until all indexes are filled.") { session, words in
+            guard words[0]?.lowercased() == "await" else {
+                throw ClientError("schema takes only await: SHOW INDEXES and SHOW CONSTRAINTS list the schema")
+            }
+            try session.connection.run("CALL db.awaitIndexes()")
+        },
         Command("pullupdates", "", "Fetch what the master has committed.") { session, _ in
             try session.connection.run("CALL martlet.pullUpdates()")
         },

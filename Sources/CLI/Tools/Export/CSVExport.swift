@@ -21,15 +21,7 @@ struct CSVExport: ExportFormat {
     init(_ directory: String, isPacked: Bool) throws(GraphError) {
         self.directory = directory
         self.isPacked = isPacked
-        do throws(FileError) {
-            let files = POSIXFileSystem()
-            try files.createDirectory(directory)
-            guard try files.list(directory).isEmpty else {
-                throw FileError(
-                    .exists, operation: "export into", path: directory,
-                    detail: "the directory is not empty; name a new one")
-            }
-        } catch { throw GraphError(error) }
+        try ExportFile.requireEmpty(directory)
     }
 
     /// `--nodes FILES … --relationships FILES …`: how to read them again.

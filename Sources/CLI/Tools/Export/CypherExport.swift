@@ -7,7 +7,9 @@ internal import Transfer
 /// which relationships find them; the last statements remove both and create indexes and constraints.
 struct CypherExport: ExportFormat {
     private let file: ExportFile
+    private let writer: CypherWriter
     private let batchRowCount: Int
+    private var losses: LossesInNeo4j = LossesInNeo4j()
     private var rules: [GraphLine.Rule] = []
     private var nodes: [[CodeUnitKey]: Rows] = [:]
     private var relationships: [CodeUnitKey: Rows] = [:]
@@ -21,26 +23,30 @@ struct CypherExport: ExportFormat {
         var byteCount = 0
     }
 
-    private static let label = "`_Exported`"
-    private static let property = "`_exportedID`"
+    static let label = "`_Exported`"
+    static let property = "`_exportedID`"
     /// A statement is not much longer.
     private static let statementByteCount = 1 << 20
     /// Of statements that are being made.
     private static let waitingByteCountMaximum = 64 << 20
 
-    init(_ path: String, isPacked: Bool, batchRowCount: Int = 1000) throws(GraphError) {
+    init(_ path: String, isPacked: Bool, writer: CypherWriter = .script, batchRowCount: Int = 1000) throws(GraphError) {
+        self.writer = writer
         file = try ExportFile(path, isPacked: isPacked)
         self.batchRowCount = batchRowCount
     }
+
+    var notes: [String] { writer == .scriptForNeo4j ? losses.notes : [] }
 
     mutating func take(_ rule: GraphLine.Rule) { rules.append(rule) }
 
     mutating func take(_ node: GraphLine.Node) throws(GraphError) {
         try begin()
         nodeCount += 1
+        losses.note(node.properties, makesListsOfBytes: true)
         let labels = node.labels.map { CodeUnitKey($0) }
         var rows = nodes.removeValue(forKey: labels) ?? Rows()
-        let isFull = add("{i: \(node.id), p: \(CypherWriter.script.map(node.properties))}", &rows)
+        let isFull = add("{i: \(node.id), p: \(writer.map(node.properties))}", &rows)
         nodes[labels] = rows
         if isFull { try writeNodes(labels) }
         if waitingByteCount > Self.waitingByteCountMaximum { try writeNodes() }
@@ -49,10 +55,11 @@ struct CypherExport: ExportFormat {
     mutating func take(_ relationship: GraphLine.Relationship) throws(GraphError) {
         if hasNodesOnly { try writeNodes() }
         hasNodesOnly = false
+        losses.note(relationship.properties, makesListsOfBytes: true)
         let type = CodeUnitKey(relationship.type)
         var rows = relationships.removeValue(forKey: type) ?? Rows()
         let isFull = add(
-            "{a: \(relationship.start.id), b: \(relationship.end.id), p: \(CypherWriter.script.map(relationship.properties))}",
+            "{a: \(relationship.start.id), b: \(relationship.end.id), p: \(writer.map(relationship.properties))}",
             &rows)
         relationships[type] = rows
         if isFull { try writeRelationships(type) }
@@ -113,9 +120,11 @@ struct CypherExport: ExportFormat {
             left -= limit
         }
         if hasBegun { try write("DROP CONSTRAINT `_exported`") }
-        for rule in rules { try write(rule.statement) }
+        let isForNeo4j = writer == .scriptForNeo4j
+        for rule in rules where !(isForNeo4j && rule.needsEnterprise) { try write(rule.statement(by: writer)) }
+        let others = isForNeo4j ? try losses.setAside(rules, beside: file.path) : []
         try file.finish()
-        return ([file.path], file.byteCount)
+        return ([file.path] + others, file.byteCount)
     }
 
     mutating func discard() { file.discard() }
@@ -123,10 +132,12 @@ struct CypherExport: ExportFormat {
 
 extension GraphLine.Rule {
     /// The statement that creates this index or constraint.
-    var statement: String {
-        CypherWriter.script.schemaStatement(
+    var statement: String { statement(by: .script) }
+
+    func statement(by writer: CypherWriter) -> String {
+        writer.schemaStatement(
             name, tokens: [label] + otherLabels, isForNodes: entity == "node", keys: properties,
             requires: kind == "index" ? nil : kind == "uniqueness" ? .unique : variant.map { .type($0) } ?? .notNull,
-            indexType: variant ?? "RANGE", config: config.entries)
+            indexType: variant ?? "RANGE", config: writer == .scriptForNeo4j ? configOfNeo4j : config.entries)
     }
 }

@@ -25,6 +25,19 @@ final class ExportFile {
         }
     }
 
+    /// Makes the directory for an export of several files, and throws if it has any.
+    static func requireEmpty(_ directory: String) throws(GraphError) {
+        do throws(FileError) {
+            let files = POSIXFileSystem()
+            try files.createDirectory(directory)
+            guard try files.list(directory).isEmpty else {
+                throw FileError(
+                    .exists, operation: "export into", path: directory,
+                    detail: "the directory is not empty; name a new one")
+            }
+        } catch { throw GraphError(error) }
+    }
+
     /// Bytes that were written, packed ones where they are packed.
     var byteCount: UInt64 { offset + UInt64(waiting.count) }
 

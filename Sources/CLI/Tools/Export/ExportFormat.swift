@@ -11,6 +11,12 @@ protocol ExportFormat {
     mutating func finish() throws(GraphError) -> (paths: [String], byteCount: UInt64)
     /// Removes what was begun.
     mutating func discard()
+    /// What the files lack, for the summary.
+    var notes: [String] { get }
+}
+
+extension ExportFormat {
+    var notes: [String] { [] }
 }
 
 /// Reads the lines of ``GraphLines`` and hands them to a format. Pieces may end anywhere.

@@ -1,3 +1,4 @@
+internal import Cypher
 internal import FileSystem
 package import GraphModel
 internal import JSON
@@ -13,6 +14,10 @@ package enum ExportTool {
         case jsonl
         /// Statements, one in each line.
         case cypher
+        /// The same for cypher-shell and Neo4j.
+        case neo4jCypher = "neo4j-cypher"
+        /// A directory for neo4j-admin.
+        case neo4jCSV = "neo4j-csv"
     }
 
     package struct Options: Sendable {
@@ -39,6 +44,9 @@ package enum ExportTool {
         var paths: [String] = []
         var byteCount: UInt64 = 0
         var importArguments: [String] = []
+        /// The commands that read it into Neo4j.
+        var commands: [String] = []
+        var notes: [String] = []
     }
 
     /// Runs the export and prints a summary.
@@ -59,17 +67,26 @@ package enum ExportTool {
     }
 
     private static func export(_ options: Options, _ progress: ProgressDisplay) async throws(GraphError) -> Summary {
+        if options.target == standardInputPath, options.format == .csv || options.format == .neo4jCSV {
+            throw GraphError(.configuration, "--to -: CSV files go into a directory")
+        }
         switch options.format {
+        case .neo4jCSV:
+            var format = try AdminExport(options.target, isPacked: options.isPacked)
+            var summary = try await export(options, progress, &format)
+            summary.commands = [
+                "neo4j-admin database import full neo4j @\(AdminExport.argumentsName), in that directory",
+                "cypher-shell -f \(AdminExport.scriptName), once Neo4j runs",
+            ]
+            return summary
         case .csv:
-            if options.target == standardInputPath {
-                throw GraphError(.configuration, "--to -: CSV files go into a directory")
-            }
             var format = try CSVExport(options.target, isPacked: options.isPacked)
             var summary = try await export(options, progress, &format)
             summary.importArguments = format.importArguments
             return summary
-        case .cypher:
-            var format = try CypherExport(options.target, isPacked: options.isPacked)
+        case .cypher, .neo4jCypher:
+            let writer: CypherWriter = options.format == .cypher ? .script : .scriptForNeo4j
+            var format = try CypherExport(options.target, isPacked: options.isPacked, writer: writer)
             return try await export(options, progress, &format)
         case .jsonl:
             var lines = try LinesExport(options.target, isPacked: options.isPacked)
@@ -102,7 +119,8 @@ package enum ExportTool {
             try reader.requireEnd()
             let (paths, byteCount) = try format.finish()
             return Summary(
-                nodes: reader.nodeCount, relationships: reader.relationshipCount, paths: paths, byteCount: byteCount)
+                nodes: reader.nodeCount, relationships: reader.relationshipCount, paths: paths, byteCount: byteCount,
+                notes: format.notes)
         } catch {
             format.discard()
             throw error
@@ -145,6 +163,8 @@ package enum ExportTool {
         if !summary.importArguments.isEmpty {
             lines.append("read it with    martlet import --into DIR \(summary.importArguments.joined(separator: " "))")
         }
+        lines += summary.commands.map { "read it with    \($0)" }
+        lines += summary.notes.map { "note            \($0)" }
         return lines.joined(separator: "\n")
     }
 
@@ -159,6 +179,7 @@ package enum ExportTool {
         }
         json.field("files", summary.paths)
         json.field("import_arguments", summary.importArguments)
+        json.field("notes", summary.notes)
         json.field("seconds", seconds)
         json.endObject()
         return json.text
