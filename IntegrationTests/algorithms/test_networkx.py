@@ -146,12 +146,13 @@ def check_paths(case):
         assert {row["targetNode"]: row["totalCost"] for row in rows} == costs
     for row in rows:
         assert nx.path_weight(graph, row["nodeIds"], "weight") == row["totalCost"] == row["costs"][-1]
+        assert sum(hop["cost"] for hop in row["path"]) == pytest.approx(row["totalCost"])
         assert [int(node.element_id.rpartition(":")[2]) for node in row["path"].nodes] == row["nodeIds"]
     rows = case.call("shortestPath.dijkstra.stream", targetNodes=list(graph)[::2], **start, **WEIGHTED)
     assert {row["targetNode"]: row["totalCost"] for row in rows} == {
         node: costs[node] for node in list(graph)[::2] if node in costs
     }
-    pairs = {(a, b, cost) for a, row in nx.all_pairs_dijkstra_path_length(graph) for b, cost in row.items() if a != b}
+    pairs = {(a, b, cost) for a, row in nx.all_pairs_dijkstra_path_length(graph) for b, cost in row.items()}
     assert {tuple(row.values()) for row in case.call("allShortestPaths.stream", **WEIGHTED)} == pairs
     depths = nx.single_source_shortest_path_length(graph, case.source)
     assert [depths[node] for node in case.call("bfs.stream", **start)[0]["nodeIds"]] == sorted(depths.values())
@@ -167,7 +168,7 @@ def check_paths(case):
 
 
 def check_similarity(case):
-    sets = {node: set(case.multi[node]) for node in case.multi}
+    sets = {node: set(case.multi[node]) - {node} for node in case.multi}
     wanted = {
         (a, b): len(sets[a] & sets[b]) / len(sets[a] | sets[b])
         for a, b in itertools.permutations(sets, 2)

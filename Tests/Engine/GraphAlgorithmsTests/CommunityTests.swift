@@ -75,7 +75,14 @@ import Testing
         let graph = RandomGraph(seed: seed, leastWeight: 0)
         let communities = try Job().buffer(count: graph.nodeCount) { NodeIndex($0 % 3) }
         let found = try Modularity(of: communities, in: graph.topology(), resolution: 0.7, .parallel()).total
-        #expect(areClose([found], [Self.modularity(Array(communities), graph, resolution: 0.7)]))
+        let total = graph.arcs.reduce(0) { $0 + $1.weight }
+        let parts = (0..<3).map { community in
+            let leaving = graph.arcs.filter { $0.source % 3 == community }
+            let inner = leaving.filter { $0.target % 3 == community }.reduce(0) { $0 + $1.weight }
+            let share = leaving.reduce(0) { $0 + $1.weight } / total
+            return total > 0 ? inner / total - 0.7 * share * share : 0
+        }
+        #expect(areClose([found], [parts.reduce(0, +)]))
     }
 
     @Test(arguments: RandomGraph.seeds, [CommunitySearch.Method.louvain, .leiden])

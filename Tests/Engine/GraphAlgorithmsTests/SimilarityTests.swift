@@ -9,9 +9,9 @@ extension BestMatches {
 
 @Suite struct SimilarityTests {
     /// For each node, the weight to each other.
-    private static func table(_ graph: RandomGraph) -> [[Double]] {
+    private static func table(_ graph: RandomGraph, hasLoops: Bool = true) -> [[Double]] {
         var table = graph.nodes.map { _ in graph.nodes.map { _ in 0.0 } }
-        for arc in graph.arcs { table[arc.source][arc.target] += arc.weight }
+        for arc in graph.arcs where hasLoops || arc.source != arc.target { table[arc.source][arc.target] += arc.weight }
         return table
     }
 
@@ -28,7 +28,7 @@ extension BestMatches {
     func nodeSimilarityFollowsItsDefinition(metric: NodeSimilarity.Metric) throws {
         for seed in RandomGraph.seeds {
             let graph = RandomGraph(seed: seed)
-            let rows = Self.table(graph).map { row in graph.isWeighted ? row : row.map { min($0, 1) } }
+            let rows = Self.table(graph, hasLoops: false).map { row in graph.isWeighted ? row : row.map { min($0, 1) } }
             var search = NodeSimilarity()
             search.metric = metric
             search.countPerNode = 3

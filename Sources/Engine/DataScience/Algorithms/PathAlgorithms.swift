@@ -182,7 +182,9 @@ enum PathAlgorithms {
     ) { _, _ in
         Computation(Route.footprint) { run throws(GraphError) in
             try ShortestPaths.forEachPair(in: run.topology, run.job) { source, target, cost throws(GraphError) in
-                source == target ? true : try run.emit([run.id(source), run.id(target), .float(cost)])
+                // As in GDS, a node is paired with itself only where there are weights.
+                if source == target, !run.topology.isWeighted { return true }
+                return try run.emit([run.id(source), run.id(target), .float(cost)])
             }
         }
     }

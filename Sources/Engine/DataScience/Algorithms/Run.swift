@@ -205,6 +205,8 @@ final class Run {
 
     /// A path through nodes of the database, over relationships that exist only in the result. Null unless the statement reads
     /// the field `path`, and the nodes are there.
+    ///
+    /// - Parameter costs: up to each node. A relationship gets the cost of its own hop.
     func path(through nodes: some Collection<NodeIndex>, type: String, costs: [Double]? = nil) throws(GraphError)
         -> Value
     {
@@ -216,7 +218,7 @@ final class Run {
         let ids = nodes.map { NodeID(UInt64(bitPattern: number(of: $0))) }
         guard ids.allSatisfy(transaction.nodeExists) else { return .null }
         let relationships = (1..<ids.count).map { place in
-            let properties: [MapEntry] = costs.map { [("cost", .float($0[place]))] } ?? []
+            let properties: [MapEntry] = costs.map { [("cost", .float($0[place] - $0[place - 1]))] } ?? []
             return transaction.addVirtualRelationship(
                 type: type, from: ids[place - 1], to: ids[place], properties: properties)
         }

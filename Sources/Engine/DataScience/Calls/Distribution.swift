@@ -2,7 +2,7 @@ internal import GraphAlgorithms
 internal import GraphModel
 internal import ProcedureAPI
 
-/// The extremes, the mean and percentiles of some numbers, as a map. They are exact.
+/// The extremes, the mean and percentiles of some numbers, as a map. They are exact, and a percentile has the nearest rank.
 enum Distribution {
     case scores, sizes, degrees, similarities
 
@@ -22,7 +22,7 @@ enum Distribution {
         var sorted = numbers.stretch(0..<count)
         sorted.sort()
         func element(atRank rank: Int) -> Value {
-            let number = count == 0 ? 0 : sorted[max(0, (count * rank + 999) / 1000 - 1)]
+            let number = count == 0 ? 0 : sorted[max(0, (count * rank + 500) / 1000 - 1)]
             return self == .sizes || self == .degrees ? .integer(Int64(number)) : .float(number)
         }
         let mean = sorted.reduce(0, +) / Double(max(1, count))

@@ -11,7 +11,10 @@ enum SimilarityFunctions {
         function(
             "overlap", ofSets: true, "The share of the shorter list's elements that both have.", ListSimilarity.overlap),
         function("cosine", ofSets: false, "The cosine of the angle between two vectors.", ListSimilarity.cosine),
-        function("pearson", ofSets: false, "The correlation of two vectors.", ListSimilarity.pearson),
+        function("pearson", ofSets: false, "The correlation of two vectors; 0 if one is constant.") {
+            let correlation = ListSimilarity.pearson($0, $1)
+            return correlation.isNaN ? 0 : correlation
+        },
         function("euclideanDistance", ofSets: false, "The distance between two vectors.", ListSimilarity.distance),
         function("euclidean", ofSets: false, "1 by 1 more than that distance.") {
             1 / (1 + ListSimilarity.distance($0, $1))

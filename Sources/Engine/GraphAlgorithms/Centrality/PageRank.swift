@@ -58,6 +58,8 @@ package struct PageRank: Sendable {
             iterationCount += 1
             didConverge = greatestGains.allSatisfy { $0 <= tolerance }
         }
+        // As in GDS, the iteration that finds nothing to pass on is not counted.
+        if didConverge { iterationCount -= 1 }
         return IteratedScores(scores: scores, iterationCount: iterationCount, didConverge: didConverge)
     }
 

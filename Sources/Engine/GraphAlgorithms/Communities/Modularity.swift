@@ -1,7 +1,7 @@
 package import GraphModel
 
-/// How much more of the weight lies within communities than chance would put there (Newman and Girvan, 2004). Directions are
-/// not read.
+/// How much more of the weight lies within communities than chance would put there (Newman and Girvan, 2004). In a directed
+/// graph, the strength of a community is that of its outgoing relationships, as in GDS.
 package struct Modularity: Sendable {
     /// What each community adds; 0 for a number that no node has.
     package let parts: Buffer<Double>
@@ -14,7 +14,7 @@ package struct Modularity: Sendable {
     {
         try graph.requireWeights(.notNegative, for: "modularity")
         try graph.require(communities: communities)
-        let rows = try graph.undirectedRows(job)
+        let rows = graph.outgoing
         try job.begin("Modularity", stepCount: 2 * rows.nodeCount)
         try self.init(of: communities, in: try Level(rows, resolution: resolution, job), job)
     }

@@ -112,12 +112,14 @@ package struct Topology: Sendable {
     /// The rows with each neighbour once, in rising order, and with the sum of its weights. A sum of 0 is left out.
     ///
     /// Turning rows round, node after node, sorts the new rows. So that is done twice.
-    func mergedRows(_ job: Job) throws(GraphError) -> (outgoing: Rows, incoming: Rows) {
+    func mergedRows(keepingLoops: Bool = true, _ job: Job) throws(GraphError) -> (outgoing: Rows, incoming: Rows) {
         try job.begin("Merging parallel relationships", stepCount: 4 * nodeCount)
         var tally = try WeightTally(communityCount: nodeCount, job)
         let turned = try Rows(nodeCount: nodeCount, isWeighted: true, job) { add throws(GraphError) in
             for node in 0..<NodeIndex(nodeCount) {
-                for entry in outgoing[node] { tally.add(entry.weight, to: entry.target) }
+                for entry in outgoing[node] where keepingLoops || entry.target != node {
+                    tally.add(entry.weight, to: entry.target)
+                }
                 tally.drain { target, sum in add(target, node, sum) }
                 try job.step()
             }

@@ -2,7 +2,7 @@ package import GraphModel
 
 /// For each node, those whose outgoing relationships lead most nearly to the same nodes.
 ///
-/// 1. Merge parallel relationships. Their weights are added.
+/// 1. Merge parallel relationships. Their weights are added. Drop loops: a node is not its own neighbour.
 /// 2. For a node, go to each neighbour, and from there back to all that share it. Add up what each has in common with it.
 /// 3. That sum and the sizes of both rows give the similarity.
 ///
@@ -33,7 +33,7 @@ package struct NodeSimilarity: Sendable {
         try require(cutoff, in: 0...1, "similarityCutoff", is: "from 0 to 1")
         try require(degrees.lowerBound, in: 1..., "degreeCutoff", is: "at least 1")
         try graph.requireWeights(.notNegative, for: "node similarity")
-        let merged = try graph.mergedRows(job)
+        let merged = try graph.mergedRows(keepingLoops: false, job)
         let outgoing = graph.isWeighted ? merged.outgoing : merged.outgoing.withoutWeights
         let incoming = graph.isWeighted ? merged.incoming : merged.incoming.withoutWeights
         let nodeCount = graph.nodeCount
