@@ -79,8 +79,8 @@ extension ProcedureContext {
         case .list(let list):
             return try list.elements.map { element throws(GraphError) in try entities(element, areNodes: areNodes) }
                 .flatMap(\.self)
-        case .integer, .string:
-            guard let id = UInt64(value.scalarText),
+        case .integer, .float, .string:
+            guard let id = UInt64(value.asIntegerIfWhole.scalarText),
                 areNodes ? transaction.nodeExists(NodeID(id)) : transaction.relationship(RelationshipID(id)) != nil
             else {
                 throw GraphError(.entityNotFound, "no \(kind) has the id \(value.scalarText.prefix(40))")
@@ -125,6 +125,11 @@ extension ProcedureContext {
 }
 
 extension Value {
+    /// Any other value stays as it is.
+    var asIntegerIfWhole: Value {
+        guard case .float(let number) = self, let whole = Int64(exactly: number) else { return self }
+        return .integer(whole)
+    }
 
     /// Of entries with one key, the last gives the value.
     static func merged(_ entries: some Sequence<MapEntry>) -> Value {
@@ -139,6 +144,19 @@ extension Value {
 
     /// The elements of a list, or the value alone.
     var asList: [Value] { if case .list(let list) = self { list.elements } else { [self] } }
+}
+
+extension Arguments {
+    /// Labels often come from data, so a null among them stands for none.
+    func labels(_ index: Int) throws(GraphError) -> [String] {
+        try list(index).filter { !$0.isNull }.map { element throws(GraphError) in
+            guard case .string(let label) = element else { throw wrong(index, "a list of strings", element) }
+            return label.text
+        }
+    }
+
+    /// The empty string for null.
+    func stringOrEmpty(_ index: Int) throws(GraphError) -> String { self[index].isNull ? "" : try string(index) }
 }
 
 extension MapValue {

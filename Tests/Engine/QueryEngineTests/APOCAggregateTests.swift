@@ -20,7 +20,7 @@ struct APOCAggregateTests {
             ("apoc.agg.percentiles(x, [0, 0.5, 1])[..3]", "[1, 2, 3]", "[null, null, null]"),
             (
                 "[s IN [apoc.agg.statistics(x - 1)] | s {.min, .minNonZero, .total, .mean}][0]",
-                "{min: 0, minNonZero: 1, total: 4, mean: 1.25}",
+                "{min: 0, minNonZero: 1.0, total: 4, mean: 1.25}",
                 "{min: null, minNonZero: null, total: 0, mean: 0.0}"
             ),
             ("1 + apoc.agg.first(x) + count(*)", "9", "null"),

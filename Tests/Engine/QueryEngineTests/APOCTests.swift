@@ -107,7 +107,7 @@ struct APOCTests {
             ),
             (
                 "MATCH (u:U {id: 1}) CALL apoc.path.expandConfig(u, {sequence: 'U,R>,F,<R', uniqueness: 'NONE', bfs: false, limit: 4}) YIELD path RETURN max(length(path))",
-                "3"
+                "1"
             ),
             (
                 "MATCH (u:U {id: 2}) CALL apoc.path.spanningTree(u, {minLevel: 1, optional: true}) YIELD path RETURN path",

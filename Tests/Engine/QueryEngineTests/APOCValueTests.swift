@@ -25,6 +25,10 @@ struct APOCValueTests {
                 "[[], [], [[1, 3], [2, null]]]"
             ),
             ("apoc.coll.remove([1, 2], 0, -1)", "[1, 2]"),
+            ("[apoc.coll.contains([1, null], null), apoc.coll.containsAll([1, null], [null])]", "[false, false]"),
+            ("apoc.coll.runningTotal([-5, 9007199254740993, 0.5])[1]", "9007199254740988"),
+            ("apoc.coll.pairWithOffset([1, 2], -9223372036854775808)", "[[1, null], [2, null]]"),
+            ("[x IN ['host', 'port', 'user'] | apoc.data.url('bolt://a:b@[::1]:7687/c')[x]]", "[[::1], 7687, a:b]"),
             ("apoc.coll.combinations([1, 2, 3, 4], 2)", "[[1, 2], [1, 3], [2, 3], [1, 4], [2, 4], [3, 4]]"),
             ("[apoc.coll.combinations([1, 2], 1, 2), apoc.coll.combinations([1], 2)]", "[[[1], [2], [1, 2]], []]"),
             ("apoc.map.clean({a: 0, b: 1, c: []}, [], ['0', '[]'])", "{b: 1}"),
@@ -104,7 +108,7 @@ struct APOCValueTests {
             ("apoc.temporal.format(localdatetime('2020-05-01T08:15:00.5'), 'uuuu Q QQQ S[ XXX]')", "2020 2 Q2 5"),
             (
                 "[f IN ['date_hour', 'basic_ordinal_date', 'iso_week_date'] | apoc.temporal.format(datetime('2020-05-01T08:15Z'), f)]",
-                "[2020-05-01T08, 2020122, 2020-W18-5]"
+                "[2020-05-01T08, 2020122, 2020-W18-5Z]"
             ),
             ("apoc.temporal.format(duration('PT1H2M3S'), 'HH:mm:ss')", "01:02:03"),
             (#"apoc.temporal.formatDuration(duration('P1Y2M3DT30H0.007S'), "y'y' M d H SSS")"#, "1y 2 3 30 007"),

@@ -75,7 +75,7 @@ enum NumberAggregates {
         let mean = floats.reduce(0, +) / divisor
         let variance = floats.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / divisor
         var entries: [MapEntry] = [
-            ("min", sorted.first ?? .null), ("minNonZero", sorted.first { $0.asDouble != 0 } ?? .null),
+            ("min", sorted.first ?? .null), ("minNonZero", floats.first { $0 != 0 }.map(Value.float) ?? .null),
             ("max", sorted.last ?? .null), ("total", .count(sorted.count)), ("mean", .float(mean)),
             ("stdev", .float(variance.squareRoot())),
         ]

@@ -36,6 +36,10 @@ struct DateFormat {
         return patterns
     }()
 
+    private static let offsetPatterns: [String: String] = [
+        "iso_date": "XXX", "iso_week_date": "XXX", "iso_ordinal_date": "XXX", "basic_iso_date": "XX",
+    ]
+
     /// - Parameter dialect: of a pattern that is written out.
     init(_ written: String, _ dialect: DatePattern.Dialect = .formatter) {
         self.written = written
@@ -56,6 +60,12 @@ struct DateFormat {
             return duration.text(hasDate ? "yyyy-MM-dd'T'HH:mm:ssI" : "HH:mm:ssI")
         }
         return isISO ? try isoText(of: temporal) : try pattern().format(temporal)
+    }
+
+    /// Some named formats of dates end with the offset, if the value has one.
+    func textWithOffset(of temporal: Temporal) throws(GraphError) -> String {
+        guard let pattern = Self.offsetPatterns[name], temporal.zone != nil else { return try text(of: temporal) }
+        return try text(of: temporal) + DatePattern(pattern).format(temporal)
     }
 
     private func pattern() throws(GraphError) -> DatePattern {

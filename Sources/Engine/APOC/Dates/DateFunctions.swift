@@ -72,9 +72,12 @@ enum DateFunctions {
         formatting("formatDuration", [.any("input"), .string("format")], "A duration as a string."),
         UserFunction(
             "apoc.temporal.toZonedTemporal", [.string("time"), format, .string("timezone", "UTC")], .zonedDateTime,
-            "The date and time that a string names."
+            "The instant that a string names, in a zone."
         ) { _, arguments throws(GraphError) in
-            try simpleFormat(arguments, 1).parse(arguments.string(0), in: zone(arguments[2])).value()
+            let zone = try zone(arguments[2])
+            let parsed = try simpleFormat(arguments, 1).parse(arguments.string(0), in: zone)
+            guard case .dateTime(let seconds, let fraction, _, _) = parsed else { return try parsed.value() }
+            return try zone.dateTime(seconds: seconds, nanoseconds: fraction).value()
         },
     ]
 
@@ -83,7 +86,7 @@ enum DateFunctions {
             guard case .temporal(let temporal) = arguments[0] else {
                 throw arguments.wrong(0, "a date, time or duration", arguments[0])
             }
-            return .string(try DateFormat(arguments.string(1)).text(of: temporal.content))
+            return .string(try DateFormat(arguments.string(1)).textWithOffset(of: temporal.content))
         }
     }
 

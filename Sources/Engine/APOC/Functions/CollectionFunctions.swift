@@ -67,15 +67,8 @@ enum CollectionFunctions {
         ) { context, arguments throws(GraphError) in
             .list(try ListSets(context).frequencies(arguments.list(0)).filter { $0.count > 1 }.map(\.item))
         },
-        UserFunction(
-            "apoc.coll.frequencies", [.list("coll")], .list, traits: .takesNull,
-            "Each distinct `item` with its `count`."
-        ) { context, arguments throws(GraphError) in
-            let found = try ListSets(context).frequencies(arguments.list(0))
-            return try context.list(count: found.count) {
-                .map(["item": found[$0].item, "count": .count(found[$0].count)])
-            }
-        },
+        counting("frequencies", countMinimum: 1, "Each distinct `item` with its `count`."),
+        counting("duplicatesWithCount", countMinimum: 2, "Each `item` that occurs more than once, with its `count`."),
         UserFunction(
             "apoc.coll.frequenciesAsMap", [.list("coll")], .map, traits: .takesNull, "How often each element occurs."
         ) { context, arguments throws(GraphError) in
@@ -87,14 +80,15 @@ enum CollectionFunctions {
         UserFunction(
             "apoc.coll.contains", [.list("coll"), .any("value")], .boolean, traits: .takesNull,
             "Whether a list has a value."
-        ) { _, arguments throws(GraphError) in .boolean(try arguments.list(0).contains(arguments[1])) },
+        ) { _, arguments throws(GraphError) in .boolean(try arguments.list(0).contains(where: arguments[1].isFound)) },
         UserFunction(
             "apoc.coll.containsAll", [.list("coll1"), .list("coll2")], .boolean, traits: .takesNull,
             "Whether a list has all elements of another."
         ) { context, arguments throws(GraphError) in
             let list = try arguments.list(0)
             let missing = try ListSets(context).elements(of: arguments.list(1), in: list, arePresent: false)
-            return .boolean(!list.isEmpty && !arguments[1].isNull && missing.isEmpty)
+            let wantsNull = try arguments.list(1).contains(where: \.isNull)
+            return .boolean(!list.isEmpty && !arguments[1].isNull && missing.isEmpty && !wantsNull)
         },
         UserFunction(
             "apoc.coll.containsDuplicates", [.list("coll")], .boolean, traits: .takesNull,
@@ -104,13 +98,22 @@ enum CollectionFunctions {
             return .boolean(try ListSets(context).distinct(list).count < list.count)
         },
         UserFunction(
+            "apoc.coll.different", [.list("coll")], .boolean, traits: .takesNull, "Whether no element occurs twice."
+        ) { context, arguments throws(GraphError) in
+            let list = try arguments.list(0)
+            let distinctCount = try ListSets(context).distinct(list).count
+            return .boolean(!arguments[0].isNull && distinctCount == list.count)
+        },
+        UserFunction(
             "apoc.coll.indexOf", [.list("coll"), .any("value")], .integer, traits: .takesNull,
             "The first index of a value, or -1."
-        ) { _, arguments throws(GraphError) in .count(try arguments.list(0).firstIndex(of: arguments[1]) ?? -1) },
+        ) { _, arguments throws(GraphError) in
+            .count(try arguments.list(0).firstIndex(where: arguments[1].isFound) ?? -1)
+        },
         UserFunction(
             "apoc.coll.occurrences", [.list("coll"), .any("item")], .integer, traits: .takesNull,
             "How often a value occurs."
-        ) { _, arguments throws(GraphError) in .count(try arguments.list(0).count { $0 == arguments[1] }) },
+        ) { _, arguments throws(GraphError) in .count(try arguments.list(0).count(where: arguments[1].isFound)) },
         UserFunction("apoc.coll.randomItem", [.list("coll")], .any, traits: .volatile, "A random element.") {
             _, arguments throws(GraphError) in try arguments.list(0).randomElement() ?? .null
         },
@@ -120,6 +123,30 @@ enum CollectionFunctions {
         UserFunction(
             "apoc.coll.shuffle", [.list("coll")], .list, traits: [.volatile, .takesNull], "A list in random order."
         ) { context, arguments throws(GraphError) in .list(try shuffled(arguments.list(0), context)) },
+        UserFunction(
+            "apoc.coll.randomItems", [.list("coll"), .integer("itemCount"), .boolean("allowRepick", false)], .list,
+            traits: [.volatile, .takesNull], "Some random elements; with `allowRepick` one may come several times."
+        ) { context, arguments throws(GraphError) in
+            let list = try arguments.list(0)
+            let count = list.isEmpty ? 0 : max(0, Int(try arguments.integer(1)))
+            guard try arguments.boolean(2) else { return .list(Array(try shuffled(list, context).prefix(count))) }
+            return try context.list(count: bounded(count, arguments)) { _ in list[.random(in: list.indices)] }
+        },
+        UserFunction(
+            "apoc.coll.fill", [.string("item"), .integer("count")], .list, traits: .takesNull,
+            "A list with one value several times."
+        ) { context, arguments throws(GraphError) in
+            try context.list(count: bounded(arguments.count(1), arguments)) { _ in arguments[0] }
+        },
+        UserFunction(
+            "apoc.coll.insertAll", [.list("coll"), .integer("index"), .list("values")], .list,
+            "A list with further elements at an index."
+        ) { _, arguments throws(GraphError) in
+            var list = try arguments.list(0)
+            let index = Int(try arguments.integer(1))
+            if (0...list.count).contains(index) { list.insert(contentsOf: try arguments.list(2), at: index) }
+            return .list(list)
+        },
         UserFunction(
             "apoc.coll.flatten", [.list("coll"), .boolean("recursive", false)], .list, traits: .takesNull,
             "A list with the elements of inner lists in their place."
@@ -178,6 +205,17 @@ enum CollectionFunctions {
             try arguments.list(0).filter { !$0.isNull }.max(by: Value.ascending) ?? .null
         },
         summing("sum", "The sum of numbers, as a float.") { sum, _ in sum }, summing("avg", "The mean of numbers.", /),
+        UserFunction(
+            "apoc.coll.stdev", [.list("list"), .boolean("isBiasCorrected", true)], .any,
+            "The standard deviation of numbers, as a sample or as a whole population; an integer if it is whole."
+        ) { _, arguments throws(GraphError) in
+            let numbers = try arguments.numbers(0)
+            if numbers.isEmpty { return .null }
+            let mean = numbers.reduce(0, +) / Double(numbers.count)
+            let squares = numbers.reduce(0) { $0 + ($1 - mean) * ($1 - mean) }
+            let divisor = try arguments.boolean(1) ? max(1, numbers.count - 1) : numbers.count
+            return Value.float((squares / Double(divisor)).squareRoot()).asIntegerIfWhole
+        },
     ]
 
     static let procedures = [
@@ -189,7 +227,7 @@ enum CollectionFunctions {
             "apoc.coll.split", [.list("coll"), .any("value")], gives: ["value": .list],
             "The parts of a list between the occurrences of a value. Empty ones are left out."
         ) { _, arguments throws(GraphError) in
-            try arguments.list(0).split(separator: arguments[1]).map { [.list(Array($0))] }
+            try arguments.list(0).split(whereSeparator: arguments[1].isFound).map { [.list(Array($0))] }
         },
     ]
 
@@ -219,6 +257,16 @@ enum CollectionFunctions {
         }
     }
 
+    private static func counting(_ name: String, countMinimum: Int, _ summary: String) -> UserFunction {
+        UserFunction("apoc.coll.\(name)", [.list("coll")], .list, traits: .takesNull, summary) {
+            context, arguments throws(GraphError) in
+            let found = try ListSets(context).frequencies(arguments.list(0)).filter { $0.count >= countMinimum }
+            return try context.list(count: found.count) {
+                .map(["item": found[$0].item, "count": .count(found[$0].count)])
+            }
+        }
+    }
+
     private static func summing(
         _ name: String, _ summary: String, _ body: @escaping @Sendable (Double, Double) -> Double
     ) -> UserFunction {
@@ -226,6 +274,15 @@ enum CollectionFunctions {
             let numbers = try arguments.numbers(0)
             return numbers.isEmpty ? .null : .float(body(numbers.reduce(0, +), Double(numbers.count)))
         }
+    }
+
+    /// The length that an argument asks for. One that is far too great is refused before any memory is taken.
+    private static func bounded(_ count: Int, _ arguments: Arguments) throws(GraphError) -> Int {
+        let countMaximum = (256 << 20) / ValueFootprint.element
+        guard count <= countMaximum else {
+            throw arguments.invalid("a count of \(count) makes more than 256 MiB: ask for \(countMaximum) at most")
+        }
+        return count
     }
 
     /// Fisher–Yates.
@@ -287,4 +344,9 @@ enum CollectionFunctions {
         let rest: ArraySlice<Value> = list[index...].dropFirst(count)
         return .list(Array(list[..<index]) + new + Array(rest))
     }
+}
+
+extension Value {
+    /// Whether a search for this value finds the element. Null is never found.
+    fileprivate func isFound(in element: Value) -> Bool { !isNull && self == element }
 }

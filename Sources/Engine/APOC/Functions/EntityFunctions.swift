@@ -4,7 +4,9 @@ internal import Storage
 
 /// Functions of nodes, relationships and paths, and of their schema.
 enum EntityFunctions {
-    static let all = entities + parts + schema
+    static let all =
+        entities + parts + schema + casts("Node", .node, "node", "list")
+        + casts("Relationship", .relationship, "rel", "relList")
 
     /// APOC has these for its virtual entities. Cypher's own functions give the same.
     private static let parts: [UserFunction] = [
@@ -54,30 +56,34 @@ enum EntityFunctions {
         },
         degree("", .both), degree(".in", .incoming), degree(".out", .outgoing),
         UserFunction(
-            "apoc.node.relationship.types", [.node("node"), .string("relTypes", "")], .strings, traits: .searchesGraph,
-            "The types of a node's relationships."
-        ) { context, arguments throws(GraphError) in
-            .list(
-                try RelationshipFilter(arguments.string(1), context).relationships(of: arguments.node(0)).map {
-                    Value.string(context.type(of: $0))
-                }.distinct)
-        },
-        UserFunction(
             "apoc.nodes.connected", [.node("startNode"), .node("endNode"), .string("types", "")], .boolean,
-            traits: [.searchesGraph, .takesNull], "Whether a relationship joins two nodes."
+            traits: [.searchesGraph, .takesNull], "Whether two nodes are the same, or a relationship joins them."
         ) { context, arguments throws(GraphError) in
             if arguments[0].isNull || arguments[1].isNull { return .boolean(false) }
             let (start, end) = (try arguments.node(0), try arguments.node(1))
+            if start == end { return .boolean(true) }
             return .boolean(
-                try RelationshipFilter(arguments.string(2), context).relationships(of: start).contains {
+                try RelationshipFilter(arguments.stringOrEmpty(2), context).relationships(of: start).contains {
                     ($0.start == start ? $0.end : $0.start) == end
                 })
         },
         UserFunction(
-            "apoc.path.elements", [Parameter("path", .path)], .list, "The nodes and relationships of a path in turn."
-        ) { _, arguments throws(GraphError) in
-            guard case .path(let path) = arguments[0] else { throw arguments.wrong(0, "a path", arguments[0]) }
-            return .list(path.elements)
+            "apoc.any.isDeleted", [.any("object")], .boolean, traits: [.searchesGraph, .takesNull, .volatile],
+            "Whether a node or relationship is deleted; true for null."
+        ) { context, arguments throws(GraphError) in
+            switch arguments[0] {
+            case .null: return .boolean(true)
+            case .node(let id): return .boolean(!context.transaction.nodeExists(id))
+            case .relationship(let id): return .boolean(context.transaction.relationship(id) == nil)
+            default: throw arguments.wrong(0, "a node or a relationship", arguments[0])
+            }
+        },
+        UserFunction(
+            "apoc.diff.nodes", [.node("leftNode"), .node("rightNode")], .map, traits: .readsEntities,
+            "The properties of two nodes, as `leftOnly`, `rightOnly`, `inCommon` and `different`."
+        ) { context, arguments throws(GraphError) in
+            let left = MapValue(try context.properties(of: .node(arguments.node(0))))
+            return difference(left, MapValue(try context.properties(of: .node(arguments.node(1)))))
         },
     ]
 
@@ -114,6 +120,34 @@ enum EntityFunctions {
         ) {
             context, arguments throws(GraphError) in part(try context.record(arguments.relationship(0)), context)
         }
+    }
+
+    /// `apoc.convert.toNode` and `toNodeList`, or the same for relationships.
+    private static func casts(_ kind: String, _ type: SignatureType, _ parameter: String, _ listParameter: String)
+        -> [UserFunction]
+    {
+        let cast: @Sendable (Value) -> Value = { $0.kindName == kind ? $0 : .null }
+        let noun = kind.lowercased()
+        return [
+            UserFunction("apoc.convert.to\(kind)", [.any(parameter)], type, "A \(noun); null for other values.") {
+                _, arguments in cast(arguments[0])
+            },
+            UserFunction(
+                "apoc.convert.to\(kind)List", [.any(listParameter)], .list, "A list with null for what is no \(noun)."
+            ) { _, arguments in .list(arguments[0].asList.map(cast)) },
+        ]
+    }
+
+    private static func difference(_ left: MapValue, _ right: MapValue) -> Value {
+        let different: [MapEntry] = left.entries.compactMap { key, value in
+            guard let other = right[key], other != value else { return nil }
+            return (key, .map(["left": value, "right": other]))
+        }
+        return .map([
+            "leftOnly": .merged(left.entries.filter { right[$0.key] == nil }),
+            "rightOnly": .merged(right.entries.filter { left[$0.key] == nil }),
+            "inCommon": .merged(left.entries.filter { right[$0.key] == $0.value }), "different": .merged(different),
+        ])
     }
 
     private static func degree(_ suffix: String, _ direction: Direction) -> UserFunction {

@@ -16,9 +16,22 @@ enum MapFunctions {
         ) { _, arguments throws(GraphError) in .merged(try arguments.entries(keys: 0)) },
         UserFunction(
             "apoc.map.fromValues", [.list("values")], .map, traits: .takesNull, "The map of keys and values in turn."
-        ) { _, arguments throws(GraphError) in
-            let list = try arguments.list(0)
-            return .merged(pairs(stride(from: 0, to: list.count, by: 2).map { .list(Array(list[$0...].prefix(2))) }))
+        ) { _, arguments throws(GraphError) in .merged(entries(inTurn: try arguments.list(0))) },
+        UserFunction(
+            "apoc.map.fromNodes", [.string("label"), .string("prop")], .map, traits: .searchesGraph,
+            "The nodes with a label, by their values of a property."
+        ) { context, arguments throws(GraphError) in
+            let statement = "MATCH (n:$($label)) WHERE n[$key] IS NOT NULL RETURN n[$key] AS key, n"
+            let names: [String: Value] = [
+                "label": .string(try arguments.string(0)), "key": .string(try arguments.string(1)),
+            ]
+            var meter = context.makeMeter()
+            var entries: [MapEntry] = []
+            try context.run(statement, names, mayWrite: false) { row throws(GraphError) in
+                try meter.add(row.byteCount)
+                entries.append((row.entries[0].value.javaText, row.entries[1].value))
+            }
+            return .merged(entries)
         },
         UserFunction(
             "apoc.map.mergeList", [.list("maps")], .map, traits: [.takesNull, .readsEntities],
@@ -55,6 +68,9 @@ enum MapFunctions {
         ) {
             map, arguments throws(GraphError) in .merged(try map.entries + arguments.entries(keys: 1))
         },
+        ofMap("setValues", [.list("pairs")], takesNull: true, "A map with further keys and values, given in turn.") {
+            map, arguments throws(GraphError) in .merged(map.entries + entries(inTurn: try arguments.list(1)))
+        },
         removing("removeKey", .string("key"), "A map without a key; `recursive` includes inner maps."),
         removing("removeKeys", .strings("keys"), "A map without some keys; `recursive` includes inner maps."),
         ofMap(
@@ -62,11 +78,13 @@ enum MapFunctions {
             "A map without nulls, without these keys and without these values."
         ) { map, arguments throws(GraphError) in
             let keys = Set(try arguments.list(1))
-            let values = Set(try arguments.list(2))
+            // By type, for 1 is not 1.0 here.
+            let values = Dictionary(grouping: try arguments.list(2), by: \.kindName).mapValues(Set.init)
+            func isListed(_ value: Value) -> Bool { values[value.kindName]?.contains(value) ?? false }
             // A value also goes when its text is listed, such as '0' or '[]'.
             let kept = map.entries.filter { key, value in
                 !value.isNull && !keys.contains(.string(key))
-                    && values.isDisjoint(with: [value, .string(value.javaText)])
+                    && !isListed(value) && !isListed(.string(value.javaText))
             }
             return .map(MapValue(kept))
         },
@@ -124,7 +142,8 @@ enum MapFunctions {
     private static let setKey = ofMap(
         "setKey", [.string("key"), .any("value")], takesNull: true, "A map with another entry."
     ) {
-        map, arguments throws(GraphError) in .merged(map.entries + [(try arguments.string(1), arguments[2])])
+        map, arguments throws(GraphError) in
+        arguments[1].isNull ? .map(map) : .merged(map.entries + [(try arguments.string(1), arguments[2])])
     }
 
     /// - Parameter takesNull: whether null stands for an empty map.
@@ -161,7 +180,14 @@ enum MapFunctions {
     }
 
     private static func pairs(_ list: [Value]) -> [MapEntry] {
-        list.map(\.asList).compactMap { pair in pair.first.map { ($0.javaText, pair.dropFirst().first ?? .null) } }
+        list.map(\.asList).compactMap { pair in
+            guard let key = pair.first, !key.isNull else { return nil }
+            return (key.javaText, pair.dropFirst().first ?? .null)
+        }
+    }
+
+    private static func entries(inTurn list: [Value]) -> [MapEntry] {
+        pairs(stride(from: 0, to: list.count, by: 2).map { .list(Array(list[$0...].prefix(2))) })
     }
 
     private static func value(_ key: String, of map: MapValue, or other: Value, _ arguments: Arguments)

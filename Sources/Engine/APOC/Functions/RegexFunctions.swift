@@ -34,6 +34,26 @@ package enum RegexFunctions {
             }
             return .list(matches)
         },
+        UserFunction(
+            "apoc.text.regexGroupsByName", [.string("text"), .string("regex")], .list, traits: .takesNull,
+            "For each match of a regular expression, its text as `group`, and its named groups as `matches`."
+        ) { context, arguments throws(GraphError) in
+            if arguments[0].isNull || arguments[1].isNull { return .list([]) }
+            let text = Array(try arguments.string(0).unicodeScalars)
+            let expression = try expression(arguments)
+            let names = expression.groupNumbers.sorted { $0.value < $1.value }
+            var meter = context.makeMeter()
+            var matches: [Value] = []
+            try expression.forEachMatch(in: arguments.string(0), context) { match, groups throws(GraphError) in
+                let named: [MapEntry] = names.compactMap { name, number in
+                    groups[number - 1].map { (name, .string(string(text[$0]))) }
+                }
+                let found = Value.map(["group": .string(string(text[match])), "matches": .map(MapValue(named))])
+                try meter.add(found.byteCount)
+                matches.append(found)
+            }
+            return .list(matches)
+        },
     ]
 
     package static let replace: UserFunction =

@@ -55,6 +55,22 @@ enum SimilarityFunctions {
         },
     ]
 
+    static let phoneticDelta: UserProcedure = UserProcedure(
+        "apoc.text.phoneticDelta", [.string("text1"), .string("text2")],
+        gives: ["phonetic1": .string, "phonetic2": .string, "delta": .integer],
+        "The Soundex codes of two strings, and at how many of their four places they agree."
+    ) { _, arguments throws(GraphError) in
+        let first = soundex(try arguments.stringOrEmpty(0))
+        let second = soundex(try arguments.stringOrEmpty(1))
+        let agreeingCount = zip(first, second).count { $0 == $1 }
+        return [
+            [
+                arguments[0].isNull ? .null : .string(first), arguments[1].isNull ? .null : .string(second),
+                .count(agreeingCount),
+            ]
+        ]
+    }
+
     private static let distance = comparing("distance", .integer, "The Levenshtein distance of two strings.") {
         a, b, context throws(GraphError) in .count(try editCount(a, b, context))
     }

@@ -42,7 +42,25 @@ enum TextFunctions {
             let start = try arguments.integer(2)
             if end != -1, end <= max(0, start) { return .integer(-1) }
             let searched = text.prefix(end == -1 ? .max : Int(end)).dropFirst(max(0, Int(start)))
-            return .count(part.isEmpty ? searched.startIndex : searched.firstPlace(of: part) ?? -1)
+            return .count(part.isEmpty ? searched.startIndex : searched.places(of: part).next() ?? -1)
+        },
+        UserFunction(
+            "apoc.text.indexesOf", [.string("text"), .string("lookup"), .integer("from", 0), .integer("to", -1)], .list,
+            "All indexes from `from` and below `to` at which a string begins in another. They may overlap."
+        ) { context, arguments throws(GraphError) in
+            let text = Array(try arguments.string(0).utf16)
+            let part = Array(try arguments.stringOrEmpty(1).utf16)
+            let end = try arguments.integer(3)
+            let searched = text.dropFirst(max(0, Int(try arguments.integer(2))))
+            var meter = context.makeMeter()
+            var places: [Value] = []
+            if part.isEmpty { return .list([]) }
+            for place in searched.places(of: part) {
+                guard end == -1 || place < end else { break }
+                try meter.add(2 * ValueFootprint.element)
+                places.append(.count(place))
+            }
+            return .list(places)
         },
         UserFunction(
             "apoc.text.slug", [.string("text"), .string("delimiter", "-")], .string, traits: .splitsStrings,
@@ -60,26 +78,39 @@ enum TextFunctions {
         mapping("capitalize", "A string with a capital first letter.", WordCase.capitalized),
         mappingWords("capitalizeAll", "A string with a capital first letter in each word.", WordCase.allCapitalized),
         mapping("decapitalize", "A string with a small first letter.", WordCase.decapitalized),
+        mappingWords("decapitalizeAll", "A string with a small first letter in each word.", WordCase.allDecapitalized),
         mappingPieces("swapCase", "A string with small and capital letters exchanged.") {
-            $0.map { $0.isUppercase ? $0.lowercased() : $0.uppercased() }.joined()
+            $0.map(withOtherCase).joined()
         },
         mappingWords("camelCase", "A string in camelCase.", WordCase.camel),
         mappingWords("upperCamelCase", "A string in UpperCamelCase.", WordCase.upperCamel),
         mappingWords("snakeCase", "The words of a string in lower case, with hyphens between them.", WordCase.snake),
         mappingWords("toUpperCase", "A string in UPPER_CASE.", WordCase.constant),
         mappingPieces("clean", "The letters and digits of a string, in lower case and without accents.", clean),
+        UserFunction(
+            "apoc.text.compareCleaned", [.string("text1"), .string("text2")], .boolean, traits: .takesNull,
+            "Whether two strings are equal after `apoc.text.clean`."
+        ) { context, arguments throws(GraphError) in
+            if arguments[0].isNull || arguments[1].isNull { return .boolean(false) }
+            let first = try mapped(arguments.string(0), context, clean)
+            return .boolean(codeUnitsEqual(first, try mapped(arguments.string(1), context, clean)))
+        },
     ]
 
     private static let encodings: [UserFunction] = [
         mapping("base64Encode", "A string in Base64.") { Base64.encode(Array($0.utf8)) },
         UserFunction("apoc.text.base64Decode", [.string("text")], .string, "The string that Base64 encodes.") {
+            _, arguments throws(GraphError) in .string(String(decoding: try base64Decoded(arguments), as: UTF8.self))
+        },
+        UserFunction("apoc.text.base64UrlEncode", [.string("url")], .string, "A string in the Base64 of URLs.") {
             _, arguments throws(GraphError) in
-            let text = try arguments.string(0)
-            let padding = text.utf8.last == UInt8(ascii: "=") ? "" : String(repeating: "=", count: -text.utf8.count & 3)
-            guard let bytes = Base64.decode(text + padding) else {
-                throw arguments.invalid("the text is not Base64")
-            }
-            return .string(String(decoding: bytes, as: UTF8.self))
+            let text = Base64.encode(Array(try arguments.string(0).utf8))
+            return .string(text.replacingScalar("+", with: "-").replacingScalar("/", with: "_"))
+        },
+        UserFunction(
+            "apoc.text.base64UrlDecode", [.string("url")], .string, "The string that the Base64 of URLs encodes."
+        ) { _, arguments throws(GraphError) in
+            .string(String(decoding: try base64Decoded(arguments, isForURL: true), as: UTF8.self))
         },
         mappingPieces("urlencode", "A string as HTML forms encode it.") {
             percentEncoded($0).replacing("%20", with: "+").replacing("%2A", with: "*").replacing("~", with: "%7E")
@@ -131,23 +162,37 @@ enum TextFunctions {
         }
     }
 
-    /// For a mapping that treats each character by itself. The query may end between two pieces of a long string.
     private static func mappingPieces(_ name: String, _ summary: String, _ body: @escaping @Sendable (String) -> String)
         -> UserFunction
     {
-        let pieceCharacterCount = 16_384
-        return UserFunction("apoc.text.\(name)", [.string("text")], .string, summary) {
-            context, arguments throws(GraphError) in
-            var rest = try arguments.string(0)[...]
-            var result = ""
-            while !rest.isEmpty {
-                let piece = rest.prefix(pieceCharacterCount)
-                result += body(String(piece))
-                rest = rest[piece.endIndex...]
-                if !rest.isEmpty { try context.check() }
-            }
-            return .string(result)
+        UserFunction("apoc.text.\(name)", [.string("text")], .string, summary) {
+            context, arguments throws(GraphError) in .string(try mapped(arguments.string(0), context, body))
         }
+    }
+
+    /// For a mapping that treats each character by itself. The query may end between two pieces of a long string.
+    private static func mapped(_ text: String, _ context: any ProcedureContext, _ body: (String) -> String)
+        throws(GraphError) -> String
+    {
+        let pieceCharacterCount = 16_384
+        var rest = text[...]
+        var result = ""
+        while !rest.isEmpty {
+            let piece = rest.prefix(pieceCharacterCount)
+            result += body(String(piece))
+            rest = rest[piece.endIndex...]
+            if !rest.isEmpty { try context.check() }
+        }
+        return result
+    }
+
+    /// Of the first argument. Its padding may be missing.
+    static func base64Decoded(_ arguments: Arguments, isForURL: Bool = false) throws(GraphError) -> [UInt8] {
+        var text = try arguments.string(0)
+        if isForURL { text = text.replacingScalar("-", with: "+").replacingScalar("_", with: "/") }
+        let padding = text.utf8.last == UInt8(ascii: "=") ? "" : String(repeating: "=", count: -text.utf8.count & 3)
+        guard let bytes = Base64.decode(text + padding) else { throw arguments.invalid("the text is not Base64") }
+        return bytes
     }
 
     private static func padding(_ name: String, atEnd: Bool) -> UserFunction {
@@ -182,6 +227,12 @@ enum TextFunctions {
         try context.requireRoom(forValueOf: count * text.utf8.count)
     }
 
+    /// A letter stays if its capital would be several, as that of ß is.
+    private static func withOtherCase(_ character: Character) -> String {
+        let other = character.isUppercase ? character.lowercased() : character.uppercased()
+        return other.count == 1 ? other : String(character)
+    }
+
     private static func clean(_ text: String) -> String {
         let spellings: [Character: String] = ["ä": "ae", "ö": "oe", "ü": "ue", "ß": "ss"]
         // Hashing a character sorts its marks, in quadratic time. None of these has more than one.
@@ -192,8 +243,8 @@ enum TextFunctions {
 }
 
 extension ArraySlice<UInt16> {
-    /// Where a part that is not empty first begins. It takes linear time (Knuth, Morris and Pratt, 1977).
-    fileprivate func firstPlace(of part: [UInt16]) -> Int? {
+    /// Where a part that is not empty begins, in ascending order. It takes linear time (Knuth, Morris and Pratt, 1977).
+    fileprivate func places(of part: [UInt16]) -> AnyIterator<Int> {
         // For each beginning of the part, the length of the longest shorter one that also ends it.
         var borders = [Int](repeating: 0, count: part.count)
         func extend(_ length: Int, by unit: UInt16) -> Int {
@@ -204,10 +255,15 @@ extension ArraySlice<UInt16> {
         for index in part.indices.dropFirst() { borders[index] = extend(borders[index - 1], by: part[index]) }
 
         var matchedCount = 0
-        for index in indices {
-            matchedCount = extend(matchedCount, by: self[index])
-            if matchedCount == part.count { return index + 1 - part.count }
+        var rest = indices
+        return AnyIterator {
+            while let index = rest.popFirst() {
+                matchedCount = extend(matchedCount, by: self[index])
+                guard matchedCount == part.count else { continue }
+                matchedCount = borders[matchedCount - 1]
+                return index + 1 - part.count
+            }
+            return nil
         }
-        return nil
     }
 }

@@ -52,8 +52,7 @@ enum UtilityFunctions {
         UserFunction(
             "apoc.util.\(name)", [.list("values")], .string, "The \(name.uppercased()) digest of the joined values."
         ) { _, arguments throws(GraphError) in
-            let digest = Crypto.digest(
-                try arguments.list(0).filter { !$0.isNull }.flatMap(\.javaText.utf8), named: name)
+            let digest = Crypto.digest(try arguments.list(0).flatMap(\.digestedText.utf8), named: name)
             guard !digest.isEmpty else { throw arguments.invalid("this system's OpenSSL does not offer it") }
             return .string(Crypto.hexadecimal(digest))
         }

@@ -21,6 +21,12 @@ struct WordCase {
         return result.javaTrimmed
     }
 
+    func allDecapitalized(_ text: String) throws(GraphError) -> String {
+        var result = ""
+        try forEachWord(of: text, separatedBy: { $0 == " " }) { word in result += Self.decapitalized(word) + " " }
+        return result.javaTrimmed
+    }
+
     func camel(_ text: String) throws(GraphError) -> String { Self.decapitalized(try upperCamel(text)) }
 
     func upperCamel(_ text: String) throws(GraphError) -> String {

@@ -11,10 +11,15 @@ enum JSONFunctions {
         parsing("apoc.json.path", .any, "The part of a JSON text at a path."),
         UserFunction(
             "apoc.convert.toJson", [.any("value")], .string, traits: [.takesNull, .readsEntities], "A value as JSON."
+        ) { context, arguments throws(GraphError) in try text(of: arguments[0], context) },
+        UserFunction(
+            "apoc.convert.toSortedJsonMap", [.any("value"), .boolean("ignoreCase", true)], .string,
+            traits: .readsEntities, "The properties of an entity or map as JSON, in the order of their keys."
         ) { context, arguments throws(GraphError) in
-            var meter = context.makeMeter()
-            return .string(text(ofPlain: try plain(arguments[0], context, &meter)))
+            try text(of: sortedByKey(context.properties(of: arguments[0]), ignoresCase: arguments.boolean(1)), context)
         },
+        parsingProperty("apoc.convert.getJsonProperty", .any, "The value that the JSON in a property stands for."),
+        parsingProperty("apoc.convert.getJsonPropertyMap", .map, "The map that the JSON in a property stands for."),
         UserFunction(
             "apoc.convert.toMap", [.any("map")], .map, traits: .readsEntities,
             "The properties of an entity or map; null for other values."
@@ -27,6 +32,13 @@ enum JSONFunctions {
     ]
 
     static let procedures = [
+        UserProcedure(
+            "apoc.convert.setJsonProperty", [.node("node"), .string("key"), .any("value")], gives: [:], mode: .write,
+            "Stores a value as JSON in a property."
+        ) { context, arguments throws(GraphError) in
+            try context.set(arguments.string(1), text(of: arguments[2], context), of: .node(arguments.node(0)))
+            return []
+        },
         UserProcedure(
             "apoc.load.json", [.string("urlOrKeyOrBinary"), .string("path", ""), .config], Field.list(["value": .map]),
             .read, "The objects of a JSON or JSON Lines document, from where LOAD CSV may read.",
@@ -49,7 +61,7 @@ enum JSONFunctions {
                     let areMaps = found.asList.allSatisfy { if case .map = $0 { true } else { false } }
                     for row in areMaps ? found.asList : [.map(["result": found])] where try !emit([row]) { return }
                 }
-            })
+            }),
     ]
 
     /// Whether the `pathOptions` ask for a list even where the path finds one value.
@@ -71,12 +83,7 @@ enum JSONFunctions {
             let text = try arguments.string(0)
             let path = try JSONPath(arguments)
             if text.isEmpty { return .null }
-            let document: Value
-            do throws(JSONError) {
-                document = try JSONParser.parse(Array(text.utf8), limits: .lenient, meter: context.makeMeter())
-            } catch {
-                throw error.refusal ?? arguments.invalid("\(error)")
-            }
+            let document = try parse(text, arguments, context)
             let value = try path.select(in: document, asList: wantsList(arguments, context), context)
             switch (result, value) {
             case (.any, _), (_, .null), (.map, .map), (.list, .list): return value
@@ -85,10 +92,66 @@ enum JSONFunctions {
         }
     }
 
+    /// The same for the text in a property of a node.
+    private static func parsingProperty(_ name: String, _ result: SignatureType, _ summary: String) -> UserFunction {
+        let ofText = parsing(name, result, summary)
+        let parameters = [.node("node"), .string("key")] + ofText.parameters.dropFirst()
+        return UserFunction(name, parameters, result, traits: .readsEntities, summary) {
+            context, arguments throws(GraphError) in
+            let properties = MapValue(try context.properties(of: .node(arguments.node(0))))
+            guard let text = properties[try arguments.string(1)] else { return .null }
+            return try ofText.body(context, Arguments(name, ofText.parameters, [text, arguments[2], arguments[3]]))
+        }
+    }
+
+    static func parse(_ text: String, _ arguments: Arguments, _ context: any ProcedureContext) throws(GraphError)
+        -> Value
+    {
+        do throws(JSONError) {
+            return try JSONParser.parse(Array(text.utf8), limits: .lenient, meter: context.makeMeter())
+        } catch {
+            throw error.refusal ?? arguments.invalid("\(error)")
+        }
+    }
+
+    private static func text(of value: Value, _ context: any ProcedureContext) throws(GraphError) -> Value {
+        var meter = context.makeMeter()
+        return .string(text(ofPlain: try plain(value, context, &meter)))
+    }
+
+    /// As in APOC, maps within lists stay as they are.
+    private static func sortedByKey(_ entries: [MapEntry], ignoresCase: Bool) -> Value {
+        let keyed = entries.map { (order: ignoresCase ? $0.key.lowercased() : $0.key, entry: $0) }
+        let sorted: [MapEntry] = keyed.sorted { codeUnitOrder($0.order, $1.order) < 0 }.map { _, entry in
+            guard case .map(let inner) = entry.value else { return entry }
+            return (entry.key, sortedByKey(inner.entries, ignoresCase: ignoresCase))
+        }
+        return .map(MapValue(sorted))
+    }
+
     static func text(ofPlain value: Value) -> String {
         var json = JSONWriter(.compact)
-        json.plainValue(value)
+        write(value, to: &json)
         return json.text
+    }
+
+    /// Programs store such texts and their digests, so floats are written as Java does.
+    private static func write(_ value: Value, to json: inout JSONWriter) {
+        switch value {
+        case .map(let map):
+            json.beginObject()
+            for entry in map.entries {
+                json.key(entry.key)
+                write(entry.value, to: &json)
+            }
+            json.endObject()
+        case .list(let list):
+            json.beginList()
+            for element in list.elements { write(element, to: &json) }
+            json.endList()
+        case .float(let number) where number.isFinite: json.embed(Array(number.javaString.utf8))
+        default: json.plainValue(value)
+        }
     }
 
     /// The value with only what JSON has.
@@ -113,7 +176,9 @@ enum JSONFunctions {
             return .map(
                 MapValue(
                     try map.entries.map { key, value throws(GraphError) in (key, try plain(value, context, &meter)) }))
-        case .node(let id): return try entity(id.rawValue, [("labels", .strings(context.labels(of: id)))])
+        case .node(let id):
+            let labels = context.labels(of: id)
+            return try entity(id.rawValue, labels.isEmpty ? [] : [("labels", .strings(labels))])
         case .relationship(let id):
             let record = try context.record(id)
             return try entity(
@@ -125,14 +190,18 @@ enum JSONFunctions {
         case .path(let path): return try plain(.list(path.elements), context, &meter)
         case .temporal: return .string(value.javaText)
         case .bytes(let bytes): return .string(Base64.encode(bytes.bytes))
-        case .point(let point):
-            let names = point.system.isGeographic ? ["longitude", "latitude", "height"] : ["x", "y", "z"]
-            return .map(
-                MapValue(
-                    [("crs", .string(point.system.name))]
-                        + zip(names, point.coordinates.map(Value.float) + [.null]).map { ($0, $1) }))
+        case .point(let point): return plain(point)
         case .null, .boolean, .integer, .float, .string: return value
         }
+    }
+
+    static func plain(_ point: PointValue) -> Value {
+        let system = Value.string(point.system.name)
+        let numbers = point.coordinates.map(Value.float) + [.null]
+        guard point.system.isGeographic else {
+            return .map(["crs": system, "x": numbers[0], "y": numbers[1], "z": numbers[2]])
+        }
+        return .map(["crs": system, "latitude": numbers[1], "longitude": numbers[0], "height": numbers[2]])
     }
 }
 
