@@ -9,6 +9,8 @@ package enum APOCLibrary {
         ExportProcedures.all, ImportProcedures.all, JSONFunctions.procedures, MergeProcedures.all, MetaProcedures.all,
         NeighborProcedures.all, PathProcedures.all, TreeProcedures.all, PeriodicProcedures.all, RefactorProcedures.all,
         SchemaProcedures.all, ScriptProcedures.all, StatisticsProcedures.all, UtilityFunctions.procedures,
+        CountProcedures.all, LookupProcedures.all, SequenceFunctions.procedures,
+        [IdentifierFunctions.uuids, SimilarityFunctions.phoneticDelta],
     ].flatMap(\.self)
 
     package static let functions: [UserFunction] = [
@@ -16,7 +18,9 @@ package enum APOCLibrary {
         EntityFunctions.all, [Fingerprint.function], JSONFunctions.all, MapFunctions.all,
         (NumberFunctions.all + ExactFunctions.all).map { $0.adding(.takesShortStrings) },
         RegexFunctions.all.map { $0.adding(.splitsStrings) }, SimilarityFunctions.all.map { $0.adding(.splitsStrings) },
-        SortFunctions.all, TextFunctions.all, UtilityFunctions.all,
+        SortFunctions.all, TextFunctions.all, UtilityFunctions.all, CharacterFunctions.all,
+        [Collation.function, CountProcedures.nodeCount], IdentifierFunctions.all, MathFunctions.all,
+        NeighborhoodFunctions.all, NestedMapFunctions.all, PathFunctions.all, SequenceFunctions.all,
     ].flatMap(\.self)
 
     package static let aggregates: [UserAggregate] = AggregateFunctions.all

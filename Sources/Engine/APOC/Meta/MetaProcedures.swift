@@ -30,7 +30,7 @@ enum MetaProcedures {
         UserProcedure(
             "apoc.meta.subGraph", [Parameter("config", .map)],
             gives: ["nodes": .nodes, "relationships": .relationships],
-            "A node for each label, and a relationship for each type that leads from one label to another."
+            "A node for each label, and a relationship for each type that leads from one label to another. Reads every relationship."
         ) { context, arguments throws(GraphError) in try subGraph(context, arguments) },
         UserProcedure(
             "apoc.meta.graph", [.config], gives: ["nodes": .nodes, "relationships": .relationships],
@@ -64,16 +64,22 @@ enum MetaProcedures {
             nodes[CodeUnitKey(label)] = node
             shown.append(.node(node))
         }
+        let ends = try EndLabelCounts(context)
+        func count(at label: String, in counts: [(label: String, count: Int)]) -> Value {
+            .count(counts.first { codeUnitsEqual($0.label, label) }?.count ?? 0)
+        }
         var relationships: [Value] = []
         for (label, items) in sample.labels {
             for item in items.all where item.isConnection && types.admits([item.name]) {
                 let type = transaction.token(.relationshipType, item.name)
-                let count = type.map { transaction.relationshipCount(type: $0) } ?? 0
+                let typeCount = type.map { transaction.relationshipCount(type: $0) } ?? 0
+                let leaving = count(at: label, in: ends.starts(of: item.name))
+                let arriving = ends.ends(of: item.name)
                 for other in item.others {
                     guard let from = nodes[CodeUnitKey(label)], let to = nodes[CodeUnitKey(other)] else { continue }
                     let properties: [(key: String, value: Value)] = [
-                        ("type", .string(item.name)), ("count", .integer(Int64(count))),
-                        ("out", .integer(Int64(item.outgoingCount))), ("in", .integer(Int64(item.incomingCount))),
+                        ("type", .string(item.name)), ("count", .count(typeCount)), ("out", leaving),
+                        ("in", count(at: other, in: arriving)),
                     ]
                     let id = transaction.addVirtualRelationship(
                         type: item.name, from: from, to: to, properties: properties)
@@ -171,6 +177,7 @@ private struct SchemaMap {
             for item in items.all where item.isConnection {
                 for other in item.others.map(CodeUnitKey.init) {
                     if let place = result[other]?.firstIndex(where: { codeUnitsEqual($0.type, item.name) }) {
+                        guard result[other]?[place].connection.direction == "in" else { continue }
                         result[other]?[place].connection.labels.append(label)
                     } else {
                         result[other, default: []].append(

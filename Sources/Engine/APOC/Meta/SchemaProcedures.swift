@@ -17,7 +17,19 @@ enum SchemaProcedures {
             let labels = try arguments.options(0, context) { options throws(GraphError) in
                 try NameFilter(&options, including: ["labels"], excluding: ["excludeLabels"])
             }
-            return nodeRules(context).filter { labels.admits([$0.label]) }.map(\.row)
+            return nodeRules(context).filter { labels.admits($0.labels) }.map(\.row)
+        },
+        UserProcedure(
+            "apoc.schema.relationships", [.config],
+            gives: [
+                "name": .string, "type": .string, "properties": .strings, "status": .string, "relationshipType": .any,
+            ],
+            "The constraints and indexes of relationships."
+        ) { context, arguments throws(GraphError) in
+            let types = try arguments.options(0, context) { options throws(GraphError) in
+                try NameFilter(&options, including: ["relationships"], excluding: ["excludeRelationships"])
+            }
+            return relationshipRules(context, of: types)
         },
         UserProcedure(
             "apoc.schema.assert",
@@ -35,7 +47,7 @@ enum SchemaProcedures {
         },
     ]
 
-    private static func nodeRules(_ context: any ProcedureContext) -> [(label: String, row: [Value])] {
+    private static func nodeRules(_ context: any ProcedureContext) -> [(labels: [String], row: [Value])] {
         let transaction = context.transaction
         let constraints = Constraint.all(in: transaction).filter { $0.rule.entity == .node }.map { constraint in
             let text = RuleText(constraint.rule, transaction)
@@ -44,25 +56,60 @@ enum SchemaProcedures {
                 .string(constraint.typeName), .string("NO FAILURE"), .float(0), .integer(0), .float(0),
                 .string(text.constraintCreation(constraint.kind)),
             ]
-            return (label: text.token, row: row)
+            return (labels: text.tokens, row: row)
         }
         let indexes = transaction.schemaRules.filter { $0.kind != .existence && $0.entity == .node }.map { rule in
             let text = RuleText(rule, transaction)
             let figures = transaction.statistics(rule.id)
             let share = figures.entryCount > 0 ? Double(figures.distinctKeyCount) / Double(figures.entryCount) : 0
             let row: [Value] = [
-                .string(name(text)), .string(text.token), .strings(text.keys), .string(text.state),
+                .string(name(text)), tokens(text), .strings(text.keys), .string(text.state),
                 .string(rule.variant.indexType),
                 .string(rule.failure.isEmpty ? "NO FAILURE" : rule.failure), .float(text.isReadable ? 100 : 0),
                 .integer(Int64(figures.entryCount)), .float(share), .string(text.indexCreation),
             ]
-            return (label: text.token, row: row)
+            return (labels: text.tokens, row: row)
         }
-        return constraints.sorted { codeUnitOrder($0.label, $1.label) < 0 }
-            + indexes.sorted { codeUnitOrder($0.label, $1.label) < 0 }
+        return constraints.sorted { codeUnitOrder($0.labels[0], $1.labels[0]) < 0 }
+            + indexes.sorted { codeUnitOrder($0.labels[0], $1.labels[0]) < 0 }
     }
 
-    private static func name(_ text: RuleText) -> String { ":\(text.token)(\(text.keys.joined(separator: ",")))" }
+    private static func relationshipRules(_ context: any ProcedureContext, of types: NameFilter) -> [[Value]] {
+        let transaction = context.transaction
+        var rows: [[Value]] = []
+        for constraint in Constraint.all(in: transaction) where constraint.rule.entity == .relationship {
+            let text = RuleText(constraint.rule, transaction)
+            guard types.admits(text.tokens) else { continue }
+            let title = Value.string(name(of: constraint, text))
+            rows.append([title, .string(constraint.typeName), .strings(text.keys), .string(""), tokens(text)])
+        }
+        for rule in transaction.schemaRules where rule.kind != .existence && rule.entity == .relationship {
+            let text = RuleText(rule, transaction)
+            guard types.admits(text.tokens) else { continue }
+            let type = Value.string(rule.variant.indexType)
+            rows.append([.string(name(text)), type, .strings(text.keys), .string(text.state), tokens(text)])
+        }
+        return rows
+    }
+
+    /// Of relationships.
+    private static func name(of constraint: Constraint, _ text: RuleText) -> String {
+        let variable = text.token.lowercased()
+        let properties = text.keys.map { "\(variable).\($0)" }.joined(separator: ", ")
+        let subject = text.keys.count == 1 ? properties : "(\(properties))"
+        let requirement = text.requirement(constraint.kind)
+        return "CONSTRAINT FOR ()-[\(variable):\(text.token)]-() REQUIRE \(subject) \(requirement)"
+    }
+
+    /// The label or type; a list where there are several.
+    private static func tokens(_ text: RuleText) -> Value {
+        text.tokens.count == 1 ? .string(text.token) : .strings(text.tokens)
+    }
+
+    private static func name(_ text: RuleText) -> String {
+        let separator = text.tokens.count == 1 ? "" : ","
+        return ":\(tokens(text).javaText)\(separator)(\(text.keys.joined(separator: ",")))"
+    }
 }
 
 /// The indexes and constraints that somebody wants to have, and what was done for that.

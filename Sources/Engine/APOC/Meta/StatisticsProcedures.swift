@@ -25,13 +25,15 @@ enum StatisticsProcedures {
             Field.list(["nodeType": .string, "nodeLabels": .strings]) + PropertyCensus.fields, .read,
             "The properties of nodes by their labels. Reads every node.",
             .rows { context, arguments throws(GraphError) in
-                let labels = try arguments.options(0, context) { options throws(GraphError) in
+                let (labels, relationships) = try arguments.options(0, context) { options throws(GraphError) in
                     options.accept("sample", ifEqualTo: wholeGraph)
-                    return try NameFilter.labels(&options)
+                    return try (NameFilter.labels(&options), requiredRelationships(&options, context))
                 }
                 var census = PropertyCensus(context: context)
-                try context.forEachNode {
-                    census.add(context.transaction.properties(ofNode: $0), to: [context.transaction.labels(of: $0)])
+                try context.forEachNode { node in
+                    let own = context.transaction.labels(of: node)
+                    if own.isEmpty || relationships?.degree(of: node) == 0 { return }
+                    census.add(context.transaction.properties(ofNode: node), to: [own])
                 }
                 return census.rows(.node, named: labels)
             }),
@@ -64,6 +66,15 @@ enum StatisticsProcedures {
             return [try context.values(of: .written(statement), names)]
         },
     ]
+
+    /// A node counts only if it has one of these. nil if the options name none.
+    static func requiredRelationships(_ options: inout ProcedureOptions, _ context: any ProcedureContext)
+        throws(GraphError) -> RelationshipFilter?
+    {
+        let included = try options.strings("includeRels") ?? []
+        let types = included + (try options.strings("rels") ?? [])
+        return types.isEmpty ? nil : RelationshipFilter(types.joined(separator: "|"), context)
+    }
 
     private static func statistics(_ context: any ProcedureContext) throws(GraphError) -> [MapEntry] {
         func map(_ counts: [(name: String, count: Int)]) -> Value { .map(MapValue(counts.map { ($0, .count($1)) })) }

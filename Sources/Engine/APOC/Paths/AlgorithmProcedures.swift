@@ -1,10 +1,11 @@
 internal import GraphModel
 internal import ProcedureAPI
+internal import Storage
 internal import Traversal
 
-/// `apoc.algo.*`: paths between two nodes.
+/// `apoc.algo.*`: what connects some nodes.
 enum AlgorithmProcedures {
-    static let all = [dijkstra, allSimplePaths]
+    static let all = [dijkstra, allSimplePaths, cover]
 
     private static let route: [Parameter] = [.node("startNode"), .node("endNode"), .string("relTypesAndDirections")]
 
@@ -43,6 +44,19 @@ enum AlgorithmProcedures {
                 from: arguments.node(0), to: arguments.node(1), in: context.transaction,
                 control: context.traversalControl
             ) { path throws(GraphError) in try emit([.path(path)]) }
+        })
+
+    private static let cover: UserProcedure = UserProcedure(
+        "apoc.algo.cover", [.any("nodes")], Field.list(["rel": .relationship]), .read,
+        "The relationships among some nodes.",
+        .stream { context, arguments, emit throws(GraphError) in
+            let nodes = try context.nodes(arguments[0]).distinct
+            let members = Set(nodes)
+            for node in nodes {
+                for record in try context.relationships(of: node, .outgoing) where members.contains(record.end) {
+                    guard try emit([.relationship(record.id)]) else { return }
+                }
+            }
         })
 
     private static func expander(_ arguments: Arguments) throws(GraphError) -> Traversal.PathExpander {

@@ -123,7 +123,8 @@ final class PathExpander {
             switch uniqueness {
             case .nodePath: !ancestors(branch).contains { $0.node == child.node }
             case .relationshipPath: !ancestors(branch).contains { $0.relationship == child.relationship }
-            default: globalID(of: child).map(visited.contains) != true
+            case .unrestricted: child.relationship != branch.relationship
+            case .nodeGlobal, .relationshipGlobal: globalID(of: child).map(visited.contains) != true
             }
         }
     }

@@ -2,14 +2,20 @@ internal import GraphModel
 internal import ProcedureAPI
 internal import Storage
 
-/// `apoc.convert.toTree`: paths as nested maps. `apoc.paths.toJsonTree` is its newer name.
+/// Paths as nested maps.
 enum TreeProcedures {
-    static let all = [procedure("apoc.convert.toTree"), procedure("apoc.paths.toJsonTree")]
+    static let all = [
+        procedure(
+            "apoc.convert.toTree", followsPaths: true,
+            "For each start node of some paths, a map of it with the nodes that follow, by the types that lead there."),
+        procedure(
+            "apoc.paths.toJsonTree", followsPaths: false,
+            "The relationships of some paths as nested maps. A child is always the end node of its relationship."),
+    ]
 
-    private static func procedure(_ name: String) -> UserProcedure {
+    private static func procedure(_ name: String, followsPaths: Bool, _ summary: String) -> UserProcedure {
         UserProcedure(
-            name, [.list("paths"), .boolean("lowerCaseRels", true), .config], gives: ["value": .map],
-            "For each start node of some paths, a map of it with the nodes that follow, by the types that lead there."
+            name, [.list("paths"), .boolean("lowerCaseRels", true), .config], gives: ["value": .map], summary
         ) { context, arguments throws(GraphError) in
             var paths = try arguments.list(0).filter { !$0.isNull }.map { element throws(GraphError) in
                 guard case .path(let path) = element else { throw arguments.wrong(0, "a list of paths", element) }
@@ -21,8 +27,10 @@ enum TreeProcedures {
                 return try PathForest(context, &options, lowercasesTypes: arguments.boolean(1))
             }
             if paths.isEmpty { return [[.noOptions]] }
-            for path in paths { try forest.add(path) }
-            return try forest.trees(at: starts).map { [$0] }
+            for path in paths {
+                if followsPaths { try forest.add(path) } else { try forest.addRelationships(of: path) }
+            }
+            return try forest.trees(at: followsPaths ? starts : forest.rootNodes).map { [$0] }
         }
     }
 }
@@ -69,16 +77,38 @@ private struct PathForest {
         var current = latest[start] ?? addBranch(Branch(node: start, relationship: nil))
         if roots[start] == nil { roots[start] = current }
         for (relationship, node) in zip(path.relationships, path.nodes.dropFirst()) {
-            let step = Step(branch: current, relationship: relationship)
-            if let known = steps[step] {
-                current = known
-                continue
-            }
-            let child = addBranch(Branch(node: node, relationship: relationship))
-            branches[current].children.append(child)
-            steps[step] = child
-            current = child
+            current = child(of: current, by: relationship, to: node)
         }
+    }
+
+    /// Hangs each relationship below its own start node, which becomes a root if no tree has it yet.
+    mutating func addRelationships(of path: Path) throws(GraphError) {
+        try context.step(path.nodes.count)
+        if path.relationships.isEmpty { _ = branchOrNewRoot(of: path.nodes[0]) }
+        for id in path.relationships {
+            let record = try context.record(id)
+            _ = child(of: branchOrNewRoot(of: record.start), by: id, to: record.end)
+        }
+    }
+
+    /// In the order in which they were found.
+    var rootNodes: [NodeID] { branches.filter { $0.relationship == nil }.map(\.node) }
+
+    private mutating func branchOrNewRoot(of node: NodeID) -> Int {
+        if let known = latest[node] { return known }
+        let root = addBranch(Branch(node: node, relationship: nil))
+        roots[node] = root
+        return root
+    }
+
+    /// Adds it if it is missing.
+    private mutating func child(of parent: Int, by relationship: RelationshipID, to node: NodeID) -> Int {
+        let step = Step(branch: parent, relationship: relationship)
+        if let known = steps[step] { return known }
+        let child = addBranch(Branch(node: node, relationship: relationship))
+        branches[parent].children.append(child)
+        steps[step] = child
+        return child
     }
 
     private mutating func addBranch(_ branch: Branch) -> Int {

@@ -49,9 +49,11 @@ enum AtomicProcedures {
             guard old.asDouble != nil else {
                 throw arguments.invalid("the property is no number, but a \(old.kindName)")
             }
+            var operand = arguments[2]
+            // JavaScript sends every number as a float, which must not change the type of a counter.
+            if case .integer = old { operand = operand.asIntegerIfWhole }
             let statement = ComposedStatement.written("RETURN $old \(symbol) $number")
-            return try context.values(of: statement, ["old": old, "number": arguments[2]], mayWrite: false).first
-                ?? .null
+            return try context.values(of: statement, ["old": old, "number": operand], mayWrite: false).first ?? .null
         }
     }
 

@@ -15,7 +15,7 @@ enum CreateProcedures {
                 [
                     .node(
                         try context.createNode(
-                            labels: arguments.strings(0), properties: context.properties(of: arguments[1])))
+                            labels: arguments.labels(0), properties: context.properties(of: arguments[1])))
                 ]
             ]
         },
@@ -24,7 +24,7 @@ enum CreateProcedures {
             "Creates a node for each map."
         ) { context, arguments throws(GraphError) in
             try arguments.list(1).map { map throws(GraphError) in
-                [.node(try context.createNode(labels: arguments.strings(0), properties: context.properties(of: map)))]
+                [.node(try context.createNode(labels: arguments.labels(0), properties: context.properties(of: map)))]
             }
         },
         UserProcedure(
@@ -61,21 +61,43 @@ enum CreateProcedures {
             "apoc.lock.nodes", [.any("nodes")], gives: [:], mode: .write,
             "Takes the write locks of nodes until the transaction ends."
         ) { context, arguments throws(GraphError) in
-            for id in try context.nodes(arguments[0]) { try context.transaction.lockAsIfChanged(.node(id)) }
+            try lock(context.entities(arguments[0], areNodes: true), context)
+            return []
+        },
+        UserProcedure(
+            "apoc.lock.rels", [Parameter("rels", .relationships)], gives: [:], mode: .write,
+            "Takes the write locks of relationships until the transaction ends."
+        ) { context, arguments throws(GraphError) in
+            try lock(context.entities(arguments[0], areNodes: false), context)
+            return []
+        },
+        UserProcedure(
+            "apoc.lock.all", [Parameter("nodes", .nodes), Parameter("rels", .relationships)], gives: [:], mode: .write,
+            "Takes the write locks of nodes and relationships until the transaction ends."
+        ) { context, arguments throws(GraphError) in
+            try lock(context.entities(arguments[0], areNodes: true), context)
+            try lock(context.entities(arguments[1], areNodes: false), context)
             return []
         },
     ]
 
+    private static func lock(_ entities: [Value], _ context: any ProcedureContext) throws(GraphError) {
+        for entity in entities {
+            if case .node(let id) = entity { try context.transaction.lockAsIfChanged(.node(id)) }
+            if case .relationship(let id) = entity { try context.transaction.lockAsIfChanged(.relationship(id)) }
+        }
+    }
+
     private static let labels: [UserProcedure] = [
         changing("addLabels", [.strings("labels")], "Adds labels that are computed to nodes.") {
-            node, context, arguments throws(GraphError) in try context.change(arguments.strings(1), false, of: node)
+            node, context, arguments throws(GraphError) in try context.change(arguments.labels(1), false, of: node)
         },
         changing("removeLabels", [.strings("labels")], "Removes labels that are computed from nodes.") {
-            node, context, arguments throws(GraphError) in try context.change(arguments.strings(1), true, of: node)
+            node, context, arguments throws(GraphError) in try context.change(arguments.labels(1), true, of: node)
         },
         changing("setLabels", [.strings("labels")], "Gives nodes these labels and takes all others away.") {
             node, context, arguments throws(GraphError) in
-            let labels = try arguments.strings(1)
+            let labels = try arguments.labels(1)
             try context.change(
                 context.nodes(node).flatMap(context.labels).filter { old in !labels.contains { codeUnitsEqual($0, old) }
                 }, true, of: node)

@@ -4,7 +4,26 @@ internal import ProcedureAPI
 
 /// `apoc.merge.*`. They run MERGE, and so take its locks. The planner makes every procedure that writes eager.
 enum MergeProcedures {
-    static let all = ["", ".eager"].flatMap { [node($0), relationship($0)] }
+    static let all: [UserProcedure] = ["", ".eager"].flatMap { suffix in
+        [
+            node(suffix), relationship(suffix), withStatistics(node("WithStats" + suffix)),
+            withStatistics(relationship("WithStats" + suffix)),
+        ]
+    }
+
+    /// Puts the counts of a call's changes before each of its rows.
+    private static func withStatistics(_ plain: UserProcedure) -> UserProcedure {
+        guard case .rows(let merge) = plain.body else { return plain }
+        return UserProcedure(
+            plain.name, plain.parameters, Field.list(["stats": .map]) + plain.fields, plain.mode,
+            plain.summary + " `stats` counts its changes.",
+            .rows { context, arguments throws(GraphError) in
+                let earlierCounts = context.changeCounts
+                let rows = try merge(context, arguments)
+                let statistics = Value.map(MapValue(context.changes(since: earlierCounts)))
+                return rows.map { [statistics] + $0 }
+            })
+    }
 
     private static func node(_ suffix: String) -> UserProcedure {
         UserProcedure(
@@ -16,7 +35,7 @@ enum MergeProcedures {
         ) { context, arguments throws(GraphError) in
             let identity = try arguments.map(1)
             guard !identity.entries.isEmpty else {
-                throw GraphError(.argumentError, "apoc.merge.node needs a property that identifies the node")
+                throw GraphError(.argumentError, "\(arguments.name) needs a property that identifies the node")
             }
             let statement = ComposedStatement.mergeNode(labels: try arguments.strings(0), keys: identity.keys)
             let parameters = mergeParameters(identity, onCreate: arguments[2], onMatch: arguments[3])
