@@ -36,12 +36,19 @@ let (alignedJumps, alignedJumpsInC) = ([SwiftSetting](), [CSetting]())
 // time. The option goes to the front end because SwiftPM puts its own -g behind ours.
 let lineTablesOnly = SwiftSetting.unsafeFlags(["-Xfrontend", "-gline-tables-only"], .when(configuration: .release))
 
+// A compiler that was built with assertions checks its own intermediate code, which takes a tenth of its time and does not
+// change the result. Debug and sanitizer builds keep that.
+let withoutSelfChecks = SwiftSetting.unsafeFlags(
+    ["-Xfrontend", "-sil-verify-none", "-Xfrontend", "-disable-llvm-verify"], .when(configuration: .release))
+
+let releaseSettings: [SwiftSetting] = [withoutExclusivityChecks, lineTablesOnly, withoutSelfChecks] + alignedJumps
+
 let swiftSettings: [SwiftSetting] =
     [
         .swiftLanguageMode(.v6),
         .enableUpcomingFeature("ExistentialAny"),
         .enableUpcomingFeature("InternalImportsByDefault"),
-    ] + (sanitizesThreads ? [.define("MARTLET_TSAN")] : [withoutExclusivityChecks, lineTablesOnly] + alignedJumps)
+    ] + (sanitizesThreads ? [.define("MARTLET_TSAN")] : releaseSettings)
 
 // The program is one file that travels: the Swift runtime is linked into it. The last four are what Foundation's archives need
 // of each other, which modules that are compiled against the shared libraries do not say. A test
@@ -81,7 +88,7 @@ func dependency(_ name: String) -> Target.Dependency {
 func name(of path: String) -> String { path.split(separator: "/").suffix(1).joined() }
 
 /// No benchmark spends its time in these. Optimized for size, they compile a quarter faster.
-let coldModules: Set = ["EtcdCoordination", "Gremlin", "MartletCommand", "S3", "Shell"]
+let coldModules: Set = ["EtcdCoordination", "Gremlin", "MartletCommand", "S3", "ServerRuntime", "Shell"]
 let forSize = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
 func module(_ path: String, in root: String = "Sources", _ imports: [String], exclude: [String] = []) -> Target {
@@ -100,11 +107,8 @@ func program(_ name: String, at path: String, _ imports: [String], linking: [Lin
         linkerSettings: linking)
 }
 
-/// Tests are not shipped, so the compiler need not check its own work on them. And nothing waits for their interfaces, which a
-/// second process would type-check again. Together that is a quarter of the time for an unoptimized target.
-let quickToCompile = SwiftSetting.unsafeFlags(
-    ["-Xfrontend", "-sil-verify-none", "-Xfrontend", "-disable-llvm-verify", "-no-emit-module-separately-wmo"],
-    .when(configuration: .release))
+/// Nothing waits for the interfaces of tests, which a second process would type-check again.
+let quickToCompile = SwiftSetting.unsafeFlags(["-no-emit-module-separately-wmo"], .when(configuration: .release))
 
 /// - Parameter optimized: for tests that compute much themselves. Others compile several times faster without it.
 func tests(_ path: String, _ imports: [String], exclude: [String] = [], optimized: Bool = false) -> Target {
@@ -254,7 +258,8 @@ var targets: [Target] = [
         "CLI/Tools",
         [
             "GraphModel", "FileSystem", "JSON", "Gzip", "Cryptography", "MartletTime", "Security", "Storage", "Cypher",
-            "QueryEngine", "Replication", "Database", "Transport", "HTTPClient", "BoltClient", "Transfer", "Neo4jStore",
+            "QueryEngine", "Replication", "Standby", "Database", "Transport", "HTTPClient", "BoltClient", "Transfer",
+            "Neo4jStore",
         ], exclude: ["DESIGN.md"]),
     module(
         "CLI/Shell",
@@ -339,7 +344,10 @@ targets += [
         ["GraphModel", "FileSystem", "Security", "Storage", "Coordination", "Replication", "TestSupport"]),
     tests(
         "Cluster/StandbyTests",
-        ["GraphModel", "FileSystem", "Security", "Storage", "Coordination", "Standby", "Simulation", "TestSupport"]),
+        [
+            "GraphModel", "FileSystem", "Security", "Storage", "Coordination", "Replication", "Reconciliation",
+            "Standby", "Database", "Simulation", "TestSupport",
+        ], optimized: true),
     tests(
         "Cluster/SimulationTests",
         ["GraphModel", "FileSystem", "Storage", "Replication", "Simulation", "TestSupport"],

@@ -119,6 +119,9 @@ public struct MemberCore: ~Copyable, Sendable {
         /// Whether a write set is being validated that will extend the log.
         var isSequencing = false
         var shippingTargets: Set<MemberID> = []
+        /// Holds nothing. With an existential in it, the compiler treats the core as an address and not as a value. Checking
+        /// that so large a value is never copied took more than half of this module's time to compile.
+        private let marker: any Sendable = ()
 
         func readable(of committed: TransactionID) -> TransactionID { min(committed, appliedThrough ?? committed) }
     }
