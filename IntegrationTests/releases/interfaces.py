@@ -21,6 +21,8 @@ def _entries(text, heading):
     found = []
     for line in match.group(1).splitlines() if match else ():
         if line[2:3] not in (" ", ""):
+            # Names that just fill their column have a single space behind them.
+            line = re.sub(r"^(.{24}[^ ,]) (?=[A-Z])", r"\1  ", line)
             names, _, description = line.strip().partition("  ")
             found.append([names, description.strip()])
         elif found:
