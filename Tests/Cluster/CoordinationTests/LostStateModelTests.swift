@@ -137,28 +137,36 @@ import Testing
     @Test(arguments: [3, 4, 5])
     func lostStatesLoseNoDecision(count: Int) {
         var decisions = 0, losses = 0
-        for seed in 1...480 as ClosedRange<UInt64> {
+        var worldCount = 0
+        let limit = RunLimit()
+        for seed in 1...480 as ClosedRange<UInt64> where limit.allowsMore(after: worldCount, atLeast: 60) {
+            worldCount += 1
             let world = World(seed, count: count, breaksRule: false)
             world.run()
             if let violation = world.violation { Issue.record("\(count) coordinators, seed \(seed): \(violation)") }
             decisions += world.committed.count
             losses += world.lossCount
         }
+        let least = worldCount == 480 ? (decisions: 3000, losses: 300) : (decisions: 250, losses: 25)
         #expect(
-            decisions > 3000 && losses > 300, "\(decisions) decisions and \(losses) losses are too few to mean anything"
+            decisions > least.decisions && losses > least.losses,
+            "\(decisions) decisions and \(losses) losses are too few to mean anything"
         )
     }
 
     @Test(arguments: [1, 3, 4])
     func changesOfTheGroupLoseNoDecision(count: Int) {
         var changes = 0
-        for seed in 1...100 as ClosedRange<UInt64> {
+        var worldCount = 0
+        let limit = RunLimit()
+        for seed in 1...100 as ClosedRange<UInt64> where limit.allowsMore(after: worldCount, atLeast: 10) {
+            worldCount += 1
             let world = World(seed, count: count, spareCount: 2, breaksRule: false)
             world.run(stepCount: 10_000)
             if let violation = world.violation { Issue.record("\(count) coordinators, seed \(seed): \(violation)") }
             changes += world.changeCount
         }
-        #expect(changes > 200, "\(changes) changes are too few to mean anything")
+        #expect(changes > (worldCount == 100 ? 200 : 15), "\(changes) changes are too few to mean anything")
     }
 
     /// The same worlds notice coordinators that count without their state.

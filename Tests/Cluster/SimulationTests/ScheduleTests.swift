@@ -74,7 +74,8 @@ import Testing
     }
 
     @Test func nothingIsCommittedInReadOnlyMode() {
-        let (total, count) = runSome { schedule in
+        // Only about one schedule in three gets the mode confirmed between its faults.
+        let (total, count) = runSome(atLeast: 50) { schedule in
             schedule.faults = [.maintenance, .crash, .partition, .switchover]
             schedule.faultIntervalMilliseconds = 200
         } measure: {
@@ -142,11 +143,12 @@ import Testing
 
     /// Runs a hundredth of the seeds with changed schedules; returns the sum of what was measured, and the number of seeds.
     private func runSome(
-        _ change: (inout Schedule) -> Void, measure: (SimulatedCluster) -> (violation: String?, amount: Int)
+        atLeast countMinimum: UInt64 = 20, _ change: (inout Schedule) -> Void,
+        measure: (SimulatedCluster) -> (violation: String?, amount: Int)
     ) -> (total: Int, count: Int) {
         var total = 0
         let first = Self.number("MARTLET_FIRST_SEED", 1)
-        let count = max(20, Self.number("MARTLET_SCHEDULES", 20_000) / 100)
+        let count = max(countMinimum, Self.number("MARTLET_SCHEDULES", 20_000) / 100)
         let alone = processEnvironment()["MARTLET_SEED"].flatMap { UInt64($0) }
         for seed in alone.map({ $0..<$0 + 1 }) ?? first..<first + count {
             var schedule = Schedule.random(seed)
