@@ -53,7 +53,15 @@ CHECKS = {
     "upgrade there and back": upgrade.there_and_back,
     "upgrade there and back with TLS": upgrade.there_and_back_with_tls,
 }
-FURTHER_UPGRADES = {"upgrade behind HAProxy", "upgrade there and back", "upgrade there and back with TLS"}
+# `--brief` runs these only for the last release. Its library has all that earlier ones had, and only it may share a cluster.
+OF_THE_LAST_RELEASE = {
+    "self-test",
+    "library",
+    "upgrade in order",
+    "upgrade behind HAProxy",
+    "upgrade there and back",
+    "upgrade there and back with TLS",
+}
 # It takes minutes.
 RANDOM_CONDITIONS = "conditions that may fail"
 
@@ -176,7 +184,7 @@ def main(text):
         "--release", action="append", metavar="DIR", help="a release's directory, in place of all of Tests/Released"
     )
     parser.add_argument("--loopback", action="store_true", help="no namespaces even where they are possible")
-    parser.add_argument("--brief", action="store_true", help="no random queries; one upgrade of each earlier release")
+    parser.add_argument("--brief", action="store_true", help="no random queries; fewer checks of earlier releases")
     parser.add_argument("--record", metavar="DIR", help="makes the directory of a new release of this program")
     parser.add_argument(
         "checks", nargs="*", metavar="CHECK", help="a word of: store; backup; users; bucket; bolt; " + "; ".join(CHECKS)
@@ -207,7 +215,7 @@ def main(text):
         for name, check in _checks(release).items():
             if options.checks and not any(word in name for word in options.checks):
                 continue
-            if options.brief and release is not releases[-1] and name in FURTHER_UPGRADES:
+            if options.brief and release is not releases[-1] and name in OF_THE_LAST_RELEASE:
                 continue
             if options.brief and name == RANDOM_CONDITIONS:
                 continue
