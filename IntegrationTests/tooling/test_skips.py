@@ -44,3 +44,20 @@ def test_a_run_says_what_it_skipped_before_its_last_line(tmp_path, monkeypatch, 
     printed = capsys.readouterr().out
     assert re.search(r"5 in suite: ../shared/cases/tck/features is missing\n +remedy: tools/fetch tck\n", printed)
     assert printed.endswith("\n1 passed, 0 failed, 5 skipped\n")
+
+
+def test_a_stage_that_would_end_too_late_is_left_out_and_named(tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr(groups, "LOGS", tmp_path)
+
+    def stage(name, relative_time):
+        return runner.Stage([groups.Group(name, ["echo", "it: 1 passed, 0 failed"])], relative_time=relative_time)
+
+    build = runner.Stage([groups.Group("build", ["sleep", "0.1"], has_tests=False)])
+    stages = [build, stage("long", 1e6), stage("short", 1), stage("core", None)]
+    assert runner.run(stages, 600, 600) == 0
+    output = capsys.readouterr().out
+    assert "NOT RUN, for lack of time: long\n" in output and "without MARTLET_TEST_MINUTES" in output
+    assert output.endswith("2 passed, 0 failed, 1 skipped\n")
+    for limit, counts in [(0, "1 passed, 0 failed, 2 skipped"), (float("inf"), "3 passed, 0 failed, 0 skipped")]:
+        runner.run(stages, 600, limit)
+        assert capsys.readouterr().out.endswith(counts + "\n")

@@ -18,6 +18,18 @@ class Stage:
     # These run with the CPU time that the others leave.
     background: list[Group] = field(default_factory=list)
     background_width: int = 1
+    # Its time as a multiple of the build's. A run with a time limit leaves it out where it would not end in time.
+    # None for a stage that always runs.
+    relative_time: float | None = None
+
+    def fits(self, build_seconds: float, seconds_left: float) -> bool:
+        return self.relative_time is None or self.relative_time * build_seconds <= seconds_left
+
+    def leave_out(self) -> list[Outcome]:
+        """Each group counts as one skipped test."""
+        groups = self.groups + self.background
+        print("== NOT RUN, for lack of time: " + ", ".join(group.name for group in groups), flush=True)
+        return [Outcome(group.name, 0, 0, f"skipped: {skips.LACK_OF_TIME}", skipped=1) for group in groups]
 
     def run(self, limit_seconds: float) -> list[Outcome]:
         outcomes = []
@@ -38,13 +50,18 @@ class Stage:
         return outcomes
 
 
-def run(stages: list[Stage], limit_seconds: float) -> int:
-    """Returns the exit code. A failed step, such as the build, ends the run; failed tests do not."""
+def run(stages: list[Stage], limit_seconds: float, total_limit_seconds: float = math.inf) -> int:
+    """Returns the exit code. A failed step, such as the build, ends the run; failed tests do not.
+
+    limit_seconds: for each group. total_limit_seconds: see `Stage.relative_time`.
+    """
     print(f"The logs are in {LOGS.relative_to(ROOT)}.")
     outcomes: list[Outcome] = []
     began = time.monotonic()
     for stage in stages:
-        outcomes += stage.run(limit_seconds)
+        build_seconds = sum(outcome.seconds for outcome in outcomes if outcome.name == "build")
+        seconds_left = total_limit_seconds - (time.monotonic() - began)
+        outcomes += stage.run(limit_seconds) if stage.fits(build_seconds, seconds_left) else stage.leave_out()
         steps = {group.name for group in stage.groups if not group.has_tests}
         if any(outcome.failed and outcome.name in steps for outcome in outcomes):
             break

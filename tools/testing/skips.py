@@ -20,8 +20,10 @@ ANNOUNCEMENTS = [
 DOCS = 'docs/internals/testing.md, "Suites and data from elsewhere"'
 NOT_FETCHABLE = f"it cannot be fetched: see {DOCS}"
 NAMESPACES = "run as root, or allow unprivileged user namespaces"
+LACK_OF_TIME: str = "the whole group, for this machine is too slow for the time limit"
 # The first pattern that a reason has gives its remedy.
 REMEDIES = {
+    LACK_OF_TIME: "run `make test` without MARTLET_TEST_MINUTES",
     r"shared/cases/tck": "tools/fetch tck",
     r"shared/cases/cypher5": "tools/fetch cypher5",
     r"shared/datasets/star-wars": "tools/fetch star-wars",
