@@ -46,7 +46,8 @@ class Stage:
                     print(*(outcome.details() if outcome.failed else []), outcome, sep="\n", flush=True)
             finally:
                 for future, group in zip(futures, self.groups + self.background):
-                    group.is_cancelled = not future.cancel()
+                    future.cancel()
+                    group.is_cancelled = future.running()
         return outcomes
 
 
