@@ -280,3 +280,25 @@ def test_the_process_keeps_to_the_budget_and_gets_its_memory_back(output_of):
     peak, left = map(int, output_of(script).split())
     assert peak < 1.3 * 256
     assert left < 64
+
+
+def test_a_closed_database_holds_no_memory_while_the_program_keeps_its_objects(output_of):
+    script = """
+        import ctypes, martlet
+        def own():
+            return next(int(line.split()[1]) >> 10 for line in open("/proc/self/status") if "RssAnon" in line)
+        PR_SET_THP_DISABLE = 41
+        assert ctypes.CDLL(None).prctl(PR_SET_THP_DISABLE, 1, 0, 0, 0) == 0
+        before = own()
+        with martlet.open() as db:
+            for first in range(0, 10_000, 1_000):
+                with db.transaction() as ended:
+                    ended.query("UNWIND range($i, $i + 999) AS i CREATE (:X {s: $s + i})", i=first, s="x" * 10_000)
+            read = db.stream("UNWIND range(1, 100000) AS i RETURN i")
+            assert sum(1 for _ in read) == 100_000
+            held = own()
+        print(held - before, own() - before)
+    """
+    held, left = map(int, output_of(script).split())
+    assert held > 90
+    assert left < 40

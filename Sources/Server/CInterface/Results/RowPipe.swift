@@ -6,6 +6,8 @@ internal import QueryEngine
 /// Carries the rows of a statement from its query thread to the caller. At its bound the query waits.
 final class RowPipe: Sendable {
     private struct State {
+        /// nil once the statement has ended: a result that the caller keeps must not keep a closed database in memory.
+        var database: Database?
         var columns: [String]?
         var chunks: [Chunk] = []
         var hasSent: Bool = false
@@ -24,12 +26,11 @@ final class RowPipe: Sendable {
     private static let pauseNanoseconds: UInt64 = 50_000_000
 
     let control: ExecutionControl
-    private let database: Database
-    private let state: Monitor<State> = Monitor(State())
+    private let state: Monitor<State>
 
     init(_ control: ExecutionControl, in database: Database) {
         self.control = control
-        self.database = database
+        state = Monitor(State(database: database))
         control.takesVectors = true
     }
 
@@ -39,7 +40,7 @@ final class RowPipe: Sendable {
     var hasSent: Bool { state.withLock { $0.hasSent } }
 
     func send(_ chunk: Chunk, columns: [String]) throws(GraphError) {
-        while state.withLock({ $0.chunks.count >= Self.chunkCountMaximum }) {
+        while let database = state.withLock({ $0.chunks.count >= Self.chunkCountMaximum ? $0.database : nil }) {
             database.whileBlocked {
                 _ = state.wait(untilNanoseconds: monotonicNanoseconds() + Self.pauseNanoseconds) {
                     $0.chunks.count < Self.chunkCountMaximum || control.isCancelled ? true : nil
@@ -54,7 +55,12 @@ final class RowPipe: Sendable {
         }
     }
 
-    func finish(_ outcome: Result<ChunkCollector, GraphError>) { state.change { $0.outcome = outcome } }
+    func finish(_ outcome: Result<ChunkCollector, GraphError>) {
+        state.change { state in
+            state.outcome = outcome
+            state.database = nil
+        }
+    }
 
     // MARK: For the caller
 

@@ -7,9 +7,12 @@ internal import ServerRuntime
 /// What a `martlet_database` points to.
 ///
 /// All work passes a gate. ``close()`` shuts it, cancels the statements inside, and closes the store when the last one has
-/// left. So no work ever meets a closed store.
+/// left. So no work ever meets a closed store. A closed handle holds none of the store's memory, since a program may keep it
+/// for long.
 final class DatabaseHandle: Sendable {
     private struct Gate {
+        /// nil once the last call has left a gate that is shut.
+        var host: EmbeddedHost?
         var isOpen: Bool = true
         var isStoreClosed: Bool = false
         var callCount: Int = 0
@@ -17,22 +20,32 @@ final class DatabaseHandle: Sendable {
         var transactions: [ObjectIdentifier: DetachedTransaction] = [:]
     }
 
-    private let host: EmbeddedHost
-    private let gate: Monitor<Gate> = Monitor(Gate())
+    private let gate: Monitor<Gate>
 
-    var database: Database { host.database }
+    private var host: EmbeddedHost {
+        get throws(GraphError) {
+            guard let host = gate.withLock({ $0.host }) else { throw .closed }
+            return host
+        }
+    }
+
+    /// The default database.
+    var database: Database {
+        get throws(GraphError) { try host.database }
+    }
 
     /// - Parameter path: nil for a store in memory.
     init(path: String?, _ settings: [(key: String, value: String)]) throws(GraphError) {
         try ForkGuard.arm()
         let host = try EmbeddedHost(path: path, settings)
         if host.needsPreparation { try Cancellation().block(on: host.prepare) }
-        self.host = host
+        gate = Monitor(Gate(host: host))
     }
 
     func serve(_ settings: [(key: String, value: String)]) throws(GraphError) -> EmbeddedHost.Ports {
         try admitted { () throws(GraphError) in
-            try Cancellation().block { [host] () throws(GraphError) in try await host.serve(settings) }
+            let host = try host
+            return try Cancellation().block { () throws(GraphError) in try await host.serve(settings) }
         }
     }
 
@@ -41,13 +54,21 @@ final class DatabaseHandle: Sendable {
         let (wasOpen, pipes) = gate.withLock { (exchange(&$0.isOpen, with: false), Array($0.pipes.values)) }
         if wasOpen {
             for pipe in pipes { pipe.cancel(because: .closed) }
-            let transactions = gate.wait { $0.callCount == 0 && $0.pipes.isEmpty ? $0.transactions : nil } ?? [:]
-            // No step runs any more, so none of these is refused.
-            for transaction in transactions.values { try? transaction.rollBack() }
-            try? Cancellation().block { [host] in await host.close() }
+            closeStoreWhenIdle()
+            returnFreeMemory()
             gate.change { $0.isStoreClosed = true }
         }
         _ = gate.wait { $0.isStoreClosed ? true : nil }
+    }
+
+    private func closeStoreWhenIdle() {
+        _ = gate.wait { $0.callCount == 0 && $0.pipes.isEmpty ? true : nil }
+        let (host, transactions) = gate.withLock { ($0.host.take(), exchange(&$0.transactions, with: [:])) }
+        // No step runs any more, so none of these is refused.
+        for transaction in transactions.values { try? transaction.rollBack() }
+        // The task may outlive this call by a moment, and must not be the last to hold the host.
+        let closing = Monitor(host)
+        try? Cancellation().block { await closing.withLock { $0.take() }?.close() }
     }
 
     // MARK: The gate
@@ -65,7 +86,8 @@ final class DatabaseHandle: Sendable {
 
     /// Starts a statement as a task. The caller must be admitted.
     func start(
-        _ control: ExecutionControl, _ run: @escaping @Sendable (RowPipe) async throws(GraphError) -> ChunkCollector
+        _ control: ExecutionControl, in database: Database,
+        _ run: @escaping @Sendable (RowPipe) async throws(GraphError) -> ChunkCollector
     ) -> RowPipe {
         let pipe = RowPipe(control, in: database)
         let isOpen = gate.withLock { gate in
@@ -98,8 +120,9 @@ final class DatabaseHandle: Sendable {
     }
 
     /// Where a statement runs that begins a transaction: USE and the commands on users and databases name another one.
-    func destination(of statement: Statement) -> Database {
-        database.context.databases.destination(of: statement.text, statement.parameters, in: database)
+    func destination(of statement: Statement) throws(GraphError) -> Database {
+        let database = try database
+        return database.context.databases.destination(of: statement.text, statement.parameters, in: database)
     }
 
     /// The same in the database of a transaction.
@@ -110,7 +133,7 @@ final class DatabaseHandle: Sendable {
         switch try database.beginAtOnce(statement, { ChunkCollector(delivery, nil) }) {
         case .answered(let collector): return .answered(collector)
         case .ready(let ready):
-            let pipe = start(ready.control) { pipe throws(GraphError) in
+            let pipe = start(ready.control, in: database) { pipe throws(GraphError) in
                 try await database.query(ready) { ChunkCollector(delivery, pipe) }.consumer
             }
             return .running(pipe)

@@ -8,17 +8,21 @@ internal import Synchronization
 /// What a `martlet_transaction` points to. It is the explicit transaction that a client has over Bolt.
 final class TransactionHandle: @unchecked Sendable {
     // Safety: `isBusy` admits one call at a time to the variables.
-    private enum Work {
+    private enum Access {
         /// It has the snapshot, unless the level is read committed.
         case reads(ListedTransaction)
         case writes(DetachedTransaction)
     }
 
+    private struct Work {
+        /// The default one, unless the first statement has named another.
+        let database: Database
+        let access: Access
+    }
+
     private let owner: DatabaseHandle
     private let isBusy: Atomic<Bool> = Atomic(false)
     private let isReadOnly: Bool
-    /// The default one, unless the first statement has named another.
-    private var database: Database
     private var hasRun: Bool = false
     /// nil once it has ended.
     private var work: Work?
@@ -30,20 +34,19 @@ final class TransactionHandle: @unchecked Sendable {
     init(in owner: DatabaseHandle, isReadOnly: Bool) throws(GraphError) {
         self.owner = owner
         self.isReadOnly = isReadOnly
-        database = owner.database
-        work = try makeWork()
+        work = try makeWork(in: owner.database)
     }
 
-    private func makeWork() throws(GraphError) -> Work {
+    private func makeWork(in database: Database) throws(GraphError) -> Work {
         try owner.admitted { () throws(GraphError) -> Work in
             if isReadOnly || database.isReadOnly {
                 let listed = ListedTransaction(in: database.engine.running, origin: nil)
                 if database.defaultIsolation != .readCommitted { listed.snapshot = try database.snapshot() }
-                return .reads(listed)
+                return Work(database: database, access: .reads(listed))
             }
             let detached = try database.beginInteractive(Database.RequestOptions())
             owner.watch(detached)
-            return .writes(detached)
+            return Work(database: database, access: .writes(detached))
         }
     }
 
@@ -51,9 +54,9 @@ final class TransactionHandle: @unchecked Sendable {
 
     func query(_ statement: Statement, _ options: CallOptions) throws(GraphError) -> ResultHandle {
         try exclusively { () throws(GraphError) in
-            _ = try idleWork()
+            let database = try idleWork().database
             do throws(GraphError) {
-                try follow(statement)
+                try follow(statement, from: database)
                 let work = try idleWork()
                 let begun = try owner.admitted { () throws(GraphError) in try begin(statement, options, in: work) }
                 if case .running(let pipe) = begun { lastPipe = pipe }
@@ -71,8 +74,9 @@ final class TransactionHandle: @unchecked Sendable {
             let work = try idleWork()
             defer { end() }
             let pipe = try owner.admitted { () throws(GraphError) -> RowPipe? in
-                guard case .writes(let detached) = work else { return nil }
-                return owner.start(database.makeControl(.init())) { pipe throws(GraphError) in
+                guard case .writes(let detached) = work.access else { return nil }
+                let control = work.database.makeControl(.init())
+                return owner.start(control, in: work.database) { pipe throws(GraphError) in
                     _ = try await detached.commit(endedBy: pipe.control)
                     return ChunkCollector(.whole, nil)
                 }
@@ -84,26 +88,25 @@ final class TransactionHandle: @unchecked Sendable {
     func rollBack() throws(GraphError) { try exclusively(end) }
 
     /// The first statement may take the transaction to another database, where it begins anew. Later ones must mean the same.
-    private func follow(_ statement: Statement) throws(GraphError) {
+    private func follow(_ statement: Statement, from database: Database) throws(GraphError) {
         if hasRun {
             return try database.context.databases.requireDestination(
                 database, of: statement.text, statement.parameters, in: owner.database)
         }
         hasRun = true
-        let destination = owner.destination(of: statement)
+        let destination = try owner.destination(of: statement)
         if destination === database { return }
         end()
-        database = destination
-        work = try makeWork()
+        work = try makeWork(in: destination)
     }
 
     private func begin(_ statement: Statement, _ options: CallOptions, in work: Work) throws(GraphError)
         -> BegunStatement
     {
         var statement = statement
-        let database = database
+        let database = work.database
         let delivery = options.delivery
-        switch work {
+        switch work.access {
         case .reads(let listed):
             statement.refusalToWrite = database.refusalToWrite ?? .writeInReadOnlyWork
             statement.request.snapshot = listed.snapshot
@@ -120,7 +123,7 @@ final class TransactionHandle: @unchecked Sendable {
             }
             if let brief { return .answered(brief) }
             database.chooseLane(for: statement.text, control)
-            let pipe = owner.start(control) { [statement] pipe throws(GraphError) in
+            let pipe = owner.start(control, in: database) { [statement] pipe throws(GraphError) in
                 let makeCollector: @Sendable () -> ChunkCollector = {
                     ChunkCollector(delivery, pipe)
                 }
@@ -149,7 +152,7 @@ final class TransactionHandle: @unchecked Sendable {
                 throw GraphError(.transactionConfined, "a result of this transaction still streams: read it to its end")
             }
             // The engine has rolled back a write transaction whose stream has failed.
-            if case .failure(let error) = pipe.waitForEnd(), case .writes? = work, !pipe.isAbandoned {
+            if case .failure(let error) = pipe.waitForEnd(), case .writes? = work?.access, !pipe.isAbandoned {
                 failure = error
                 end()
             }
@@ -165,7 +168,7 @@ final class TransactionHandle: @unchecked Sendable {
             pipe.cancel()
             _ = pipe.waitForEnd()
         }
-        switch work.take() {
+        switch work.take()?.access {
         case .reads(let listed): listed.close()
         case .writes(let detached):
             // No step of it runs any more, so this is not refused.
