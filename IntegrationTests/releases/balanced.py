@@ -1,5 +1,6 @@
 """An upgrade, and the way back before its last step, as clients of the manual's HAProxy see them."""
 
+import collections
 import glob
 import itertools
 import json
@@ -125,5 +126,14 @@ def upgrade(case):
         f"{next(clients.reads)} reads, {len(stored)} writes, {next(clients.retries)} retries; "
         f"writes paused {pause} ms at most, {usual} ms in a switchover"
     )
-    is_whole = stored == [[number] for number in sorted(clients.written)]
-    return clients.failures[:10] + ([] if is_whole else ["the stored writes are not those that were acknowledged"])
+    return clients.failures[:10] + _differences([number for (number,) in stored], set(clients.written))
+
+
+def _differences(stored: list[int], acknowledged: set[int]) -> list[str]:
+    counts = collections.Counter(stored)
+    kinds = {
+        "acknowledged writes are lost": acknowledged - counts.keys(),
+        "writes are stored more than once": {number for number, count in counts.items() if count > 1},
+        "writes are stored whose clients have given up": counts.keys() - acknowledged,
+    }
+    return [f"{len(numbers)} {kind}: {sorted(numbers)[:10]}" for kind, numbers in kinds.items() if numbers]
