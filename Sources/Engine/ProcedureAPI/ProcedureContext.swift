@@ -13,6 +13,8 @@ package protocol ProcedureContext: Interruptible {
     var changeCounts: [(name: String, count: Int)] { get }
     /// Holds one traversal to the statement's limits.
     var traversalControl: TraversalControl { get }
+    /// `martlet.compatibility=neo4j`: whether to do as Neo4j where a release has documented something else.
+    var answersAsNeo4j: Bool { get }
 
     /// Counts steps of a loop, and now and then checks whether the statement must end.
     func step(_ count: Int) throws(GraphError)

@@ -25,6 +25,8 @@ extension Frame: ProcedureContext {
 
     var changeCounts: [(name: String, count: Int)] { statistics.counts }
 
+    var answersAsNeo4j: Bool { operations?.answersAsNeo4j ?? false }
+
     var traversalControl: TraversalControl {
         TraversalControl(byteCountMaximum: control.byteCountMaximum, in: transaction.memory, check: control.check)
     }
