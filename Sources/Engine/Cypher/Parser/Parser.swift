@@ -76,6 +76,16 @@ public struct Parser {
         do throws(GraphError) { return try parser.statement() } catch { throw parser.refusal ?? error }
     }
 
+    /// Parses a text that is one expression of openCypher. The caller limits its length.
+    package static func parseExpression(_ text: String) throws(GraphError) -> Expression {
+        let source = Array(text.utf8)
+        let tokens = try Lexer.tokens(source) {}
+        var parser = Parser(source: source, tokens: tokens, dialect: .cypher9, meter: GrowthMeter(nil))
+        let expression = try parser.expression()
+        guard parser.current.kind == .end else { throw parser.expected("the end of the expression") }
+        return expression
+    }
+
     private init(source: [UInt8], tokens: ContiguousArray<Token>, dialect: Dialect, meter: GrowthMeter) {
         self.source = source
         self.tokens = tokens
