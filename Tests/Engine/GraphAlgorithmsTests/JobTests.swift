@@ -43,6 +43,52 @@ import Testing
             }
             return nodes
         },
+        "HITS": { try Array(HubsAndAuthorities(of: $0, iterationCount: 3, $1).hubs) },
+        "influence": { topology, job in
+            var search = InfluenceMaximization()
+            search.simulationCount = 5
+            return try search.run(on: topology, job).map(\.gain)
+        },
+        "conductance": { topology, job in
+            let communities = try job.buffer(count: topology.nodeCount) { NodeIndex($0 / 10) }
+            return try Conductance.run(of: communities, in: topology, job).filter { !$0.isNaN }
+        },
+        "colouring": { try Coloring.run(on: $0, $1).map(Double.init) },
+        "maximum cut": { try MaximumCut().run(on: $0, $1).parts.map(Double.init) },
+        "modularity optimization": { try ModularityOptimization().run(on: $0, $1).communities.map(Double.init) },
+        "speaker-listener": { try SpeakerListener().run(on: $0, $1).elements.map(Double.init) },
+        "longest paths": { try Array(LongestPaths(in: $0, $1).costs) },
+        "collapsed paths": { topology, job in
+            var targets: [Double] = []
+            try CollapsedPaths.forEach(
+                of: [[topology, topology]], nodeCount: topology.nodeCount, allowsLoops: false, job
+            ) {
+                targets.append(Double($1))
+            }
+            return targets
+        },
+        "sampling": { topology, job in
+            var sampling = WalkSampling()
+            sampling.ratio = 0.5
+            sampling.avoidsCommonNeighbours = true
+            return try sampling.run(on: topology, job).isTaken.map { $0 ? 1 : 0 }
+        },
+        "k-means": { topology, job in
+            let points = Lists(
+                starts: try job.buffer(count: topology.nodeCount + 1) { $0 },
+                elements: try job.buffer(count: topology.nodeCount) { Double($0 * $0 % 1009) })
+            var search = KMeans()
+            search.spreadsCentroids = true
+            return try Array(search.run(on: points, job).silhouettes(of: points, job))
+        },
+        "node2vec": { topology, job in
+            var model = Node2Vec()
+            model.dimension = 3
+            model.walks.length = 4
+            model.walks.walksPerNode = 1
+            return try Array(model.run(on: topology, job).embeddings.elements)
+        },
+        "HashGNN": { try Array(HashGNN().run(on: $0, .generated(dimension: 4, count: 2), $1).elements) },
     ]
     /// These begin at node 0.
     private static let searches: [String: @Sendable (Topology, Job) throws -> [Double]] = [
@@ -56,6 +102,10 @@ import Testing
         "breadth first": { try BreadthFirstSearch().run(from: 0, in: $0, $1).nodes.map(Double.init) },
         "depth first": { try DepthFirstSearch().run(from: 0, in: $0, $1).map(Double.init) },
         "spanning tree": { try SpanningTree(from: 0, in: $0, $1).nodes.map(Double.init) },
+        "Bellman-Ford": { try Array(BellmanFord(from: 0, in: $0, $1).costs) },
+        "Steiner tree": {
+            try SteinerTree(from: 0, to: Array(0..<NodeIndex($0.nodeCount)), in: $0, $1).nodes.map(Double.init)
+        },
     ]
     private static let all = algorithms.merging(searches) { one, _ in one }
 

@@ -9,12 +9,16 @@ package import GraphModel
 /// This is power iteration. Keeping the own score adds 1 to each eigenvalue and changes no eigenvector, and without it the
 /// scores of a bipartite graph would swing for ever. Where there are weights, those of each node are scaled to a sum of 1, and
 /// those below 0 count as 0.
+///
+/// GDS passes on the sums before they are scaled. That is the same as an own score whose weight is divided by each length in
+/// turn, and this form cannot overflow. Its first iteration passes nothing on.
 package struct EigenvectorCentrality: Sendable {
     package var iterationCountMaximum: Int = 20
     /// The run has converged when no score changes by more.
     package var tolerance: Double = 1e-7
     /// None stands for all.
     package var sources: [NodeIndex] = []
+    package var iteratesAsGDS: Bool = false
 
     package init() {}
 
@@ -32,21 +36,25 @@ package struct EigenvectorCentrality: Sendable {
         }
         let offers: Buffer<Double> = try job.buffer(uninitializedCount: nodeCount)
         let sums: Buffer<Double> = try job.buffer(uninitializedCount: nodeCount)
+        var ownWeight = 1.0
         for iteration in 1...iterationCountMaximum {
-            for node in offers.indices { offers[node] = scores[node] * factors[node] }
-            try job.forEachChunk(of: nodeCount) { nodes, _ in
-                for node in nodes { sums[node] = scores[node] + graph.incoming[node].sum(of: offers) }
+            let passesOn = !iteratesAsGDS || iteration > 1
+            for node in offers.indices { offers[node] = passesOn ? scores[node] * factors[node] : 0 }
+            try job.forEachChunk(of: nodeCount) { [ownWeight] nodes, _ in
+                for node in nodes { sums[node] = ownWeight * scores[node] + graph.incoming[node].sum(of: offers) }
             }
-            if Self.scale(sums, into: scores) <= tolerance {
-                return IteratedScores(scores: scores, iterationCount: iteration, didConverge: true)
+            let length = sums.reduce(0) { $0 + $1 * $1 }.squareRoot()
+            if iteratesAsGDS { ownWeight /= length }
+            if Self.divide(sums, by: length, into: scores) <= tolerance {
+                let countedIterations = iteratesAsGDS ? iteration - 1 : iteration
+                return IteratedScores(scores: scores, iterationCount: countedIterations, didConverge: true)
             }
         }
         return IteratedScores(scores: scores, iterationCount: iterationCountMaximum, didConverge: false)
     }
 
     /// Returns the greatest change of a score.
-    private static func scale(_ sums: Buffer<Double>, into scores: Buffer<Double>) -> Double {
-        let length = sums.reduce(0) { $0 + $1 * $1 }.squareRoot()
+    private static func divide(_ sums: Buffer<Double>, by length: Double, into scores: Buffer<Double>) -> Double {
         var greatestChange = 0.0
         for node in sums.indices {
             let score = sums[node] / length

@@ -27,18 +27,28 @@ package struct RandomWalks: Sendable {
     package func forEach(in graph: Topology, _ job: Job, _ body: (Buffer<NodeIndex>) throws(GraphError) -> Bool)
         throws(GraphError)
     {
+        try check(graph)
+        let draw = try NeighbourDraw(in: graph, job)
+        let walkCount = multiplySaturating(sources?.count ?? graph.nodeCount, walksPerNode)
+        try job.begin("Random walks", stepCount: multiplySaturating(walkCount, length))
+        try forEach(by: draw, job, body)
+    }
+
+    func check(_ graph: Topology) throws(GraphError) {
         try require(length, in: 1..., "walkLength", is: "at least 1")
         try require(walksPerNode, in: 1..., "walksPerNode", is: "at least 1")
         try require(returnFactor, in: 1e-100...1e100, "returnFactor", is: "above 0")
         try require(inOutFactor, in: 1e-100...1e100, "inOutFactor", is: "above 0")
         try graph.require(sources ?? [])
-        try graph.requireWeights(.notNegative, for: "random walks")
-        let rows = try graph.mergedRows(job).outgoing
-        let sums = try Self.runningSums(of: rows, job)
+    }
+
+    /// The same for options that have been checked.
+    func forEach(by draw: NeighbourDraw, _ job: Job, _ body: (Buffer<NodeIndex>) throws(GraphError) -> Bool)
+        throws(GraphError)
+    {
+        let rows = draw.rows
         let walk: Buffer<NodeIndex> = try job.buffer(uninitializedCount: length)
-        let sourceCount = sources?.count ?? graph.nodeCount
-        try job.begin(
-            "Random walks", stepCount: multiplySaturating(sourceCount, multiplySaturating(walksPerNode, length)))
+        let sourceCount = sources?.count ?? rows.nodeCount
         var random = SplitMix(seed: seed)
         for place in 0..<sourceCount {
             walk[0] = sources?[place] ?? NodeIndex(place)
@@ -46,7 +56,7 @@ package struct RandomWalks: Sendable {
                 var count = 1
                 while count < length, !rows[walk[count - 1]].isEmpty {
                     let before = count > 1 ? walk[count - 2] : nil
-                    walk[count] = next(from: walk[count - 1], after: before, rows, sums, &random)
+                    walk[count] = next(from: walk[count - 1], after: before, draw, &random)
                     count += 1
                     try job.step()
                 }
@@ -56,41 +66,20 @@ package struct RandomWalks: Sendable {
         }
     }
 
-    private static func runningSums(of rows: Rows, _ job: Job) throws(GraphError) -> Lists<Double> {
-        let starts = try job.buffer(repeating: 0, count: rows.nodeCount + 1)
-        let sums: Buffer<Double> = try job.buffer(uninitializedCount: rows.entryCount)
-        for node in 0..<rows.nodeCount {
-            var sum = 0.0
-            for (place, entry) in rows[node].enumerated() {
-                sum += entry.weight
-                sums[starts[node] + place] = sum
-            }
-            starts[node + 1] = starts[node] + rows[node].count
-        }
-        return Lists(starts: starts, elements: sums)
-    }
-
-    private func next(
-        from node: NodeIndex, after before: NodeIndex?, _ rows: Rows, _ allSums: Lists<Double>, _ random: inout SplitMix
-    ) -> NodeIndex {
-        let row = rows[node]
-        let sums = allSums[Int(node)]
-        func drawByWeight() -> NodeIndex {
-            let mark = random.fraction() * sums[sums.count - 1]
-            return row.targets[min(row.count - 1, sums.partitionPoint { $0 > mark })]
-        }
-        guard let before, returnFactor != 1 || inOutFactor != 1 else { return drawByWeight() }
+    private func next(from node: NodeIndex, after before: NodeIndex?, _ draw: NeighbourDraw, _ random: inout SplitMix)
+        -> NodeIndex
+    {
+        guard let before, returnFactor != 1 || inOutFactor != 1 else { return draw.neighbour(of: node, &random) }
         func bias(to target: NodeIndex) -> Double {
             if target == before { return 1 / returnFactor }
-            let near = rows[before].targets
-            let place = near.partitionPoint { $0 >= target }
-            return place < near.count && near[place] == target ? 1 : 1 / inOutFactor
+            return draw.leads(from: before, to: target) ? 1 : 1 / inOutFactor
         }
         let greatestBias = max(1, 1 / returnFactor, 1 / inOutFactor)
         for _ in 0..<Self.tryCountMaximum {
-            let target = drawByWeight()
+            let target = draw.neighbour(of: node, &random)
             if random.fraction() * greatestBias < bias(to: target) { return target }
         }
+        let row = draw.rows[node]
         var rest = random.fraction() * row.reduce(0) { $0 + $1.weight * bias(to: $1.target) }
         for entry in row.dropLast() {
             rest -= entry.weight * bias(to: entry.target)

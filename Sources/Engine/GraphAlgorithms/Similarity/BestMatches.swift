@@ -61,6 +61,8 @@ package struct BestMatches: Sendable {
         }
     }
 
+    func removeAll(of node: Int) { counts[node] = 0 }
+
     /// Keeps the best so many of all nodes together. Of equal scores, those of lesser nodes stay.
     func keepBestOfAll(_ count: Int, _ job: Job) throws(GraphError) {
         var keys = try GrowingBuffer<Double>(job)

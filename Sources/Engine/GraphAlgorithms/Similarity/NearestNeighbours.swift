@@ -11,6 +11,9 @@ package import GraphModel
 /// 4. The search has converged when a round changes few matches.
 ///
 /// The circles are fixed during step 3, and a node changes only its own matches. So threads do not change the result.
+///
+/// With a filter, only its targets enter matches and circles. They have matches of their own until the end, for these lead a
+/// source to further targets.
 package struct NearestNeighbours: Sendable {
     package struct Outcome: Sendable {
         package let matches: BestMatches
@@ -28,7 +31,8 @@ package struct NearestNeighbours: Sendable {
     package var randomJoinCount: Int = 10
     package var cutoff: Double = 0
     package var seed: UInt64 = 0
-    /// Up to so many nodes, comparing all pairs costs no more than the descent.
+    package var filter: PairFilter = PairFilter()
+    /// Up to so many sources or targets, comparing all pairs costs no more than the descent.
     package var exactNodeCountMaximum: Int = 2000
 
     /// Shorter lists lead to too few others.
@@ -49,53 +53,70 @@ package struct NearestNeighbours: Sendable {
         invariant(features.allSatisfy { $0.nodeCount == nodeCount }, "features are of different nodes")
         let capacity = max(countPerNode, Self.workingCountMinimum)
         var outcome = Outcome(matches: try BestMatches(nodeCount: nodeCount, capacity: capacity, job))
-        if nodeCount <= exactNodeCountMaximum || nodeCount / 4 <= multiplySaturating(capacity, capacity) {
-            try compareAll(features, &outcome, job)
-        } else {
-            try descend(features, &outcome, job)
+        let targets = try job.buffer(count: nodeCount) { NodeIndex($0) }
+        var targetCount = 0
+        for node in 0..<nodeCount where filter.isTarget(node) {
+            targets[targetCount] = NodeIndex(node)
+            targetCount += 1
         }
+        let fewerCount = min(targetCount, (0..<nodeCount).count(where: filter.isSource))
+        if fewerCount <= exactNodeCountMaximum || fewerCount / 4 <= multiplySaturating(capacity, capacity) {
+            try compareAll(features, targets.cut(to: targetCount), &outcome, job)
+        } else {
+            try descend(features, targets.cut(to: targetCount), &outcome, job)
+        }
+        for node in 0..<nodeCount where !filter.isSource(node) { outcome.matches.removeAll(of: node) }
         outcome.matches.keep(countPerNode, from: cutoff)
         return outcome
     }
 
-    private func compareAll(_ features: [Feature], _ outcome: inout Outcome, _ job: Job) throws(GraphError) {
+    private func compareAll(_ features: [Feature], _ targets: Buffer<NodeIndex>, _ outcome: inout Outcome, _ job: Job)
+        throws(GraphError)
+    {
         let matches = outcome.matches
         let nodeCount = matches.nodeCount
         try job.begin("Nearest neighbours", stepCount: nodeCount)
-        try job.forEachChunk(of: nodeCount, size: job.chunkSize / 512 + 1) { nodes, _ in
-            for node in nodes {
-                for other in 0..<nodeCount where other != node {
-                    matches.offer(NodeIndex(other), score: features.similarity(node, other), to: node)
+        try job.forEachChunk(of: nodeCount, size: job.chunkSize / 512 + 1) { [filter] nodes, _ in
+            for node in nodes where filter.isSource(node) {
+                for other in targets where other != node {
+                    matches.offer(other, score: features.similarity(node, Int(other)), to: node)
                 }
             }
         }
         outcome.iterationCount = 1
         outcome.didConverge = true
-        outcome.comparisonCount = multiplySaturating(nodeCount, max(0, nodeCount - 1))
+        for node in 0..<nodeCount where filter.isSource(node) {
+            outcome.comparisonCount += targets.count - (filter.isTarget(node) ? 1 : 0)
+        }
     }
 
-    private func descend(_ features: [Feature], _ outcome: inout Outcome, _ job: Job) throws(GraphError) {
+    private func descend(_ features: [Feature], _ targets: Buffer<NodeIndex>, _ outcome: inout Outcome, _ job: Job)
+        throws(GraphError)
+    {
         let matches = outcome.matches
         let nodeCount = matches.nodeCount
         let sampleCount = Int((sampleRate * Double(matches.capacity)).rounded(.up))
         let circles = try Circles(of: matches, sampleCount: sampleCount, job)
-        let searches = try job.forEachWorker { () throws(GraphError) in try Search(features, matches, job) }
+        let searches = try job.forEachWorker { () throws(GraphError) in try Search(features, matches, targets, job) }
+        let searchingCount = (0..<nodeCount).count { filter.isSource($0) || filter.isTarget($0) }
         var random = SplitMix(seed: seed)
         // Round 0 has empty circles, and draws the first matches.
         for round in 0...iterationCountMaximum where !outcome.didConverge {
             try job.begin("Nearest neighbours, round \(round)", stepCount: 2 * nodeCount)
-            try circles.draw(from: matches, &random, job)
+            try circles.draw(from: matches, filter, &random, job)
             let roundSeed = random.next()
             let randomCount = round == 0 ? matches.capacity : min(randomJoinCount, nodeCount)
             for search in searches { search.begin() }
-            try job.forEachChunk(of: nodeCount, size: job.chunkSize / 64 + 1) { nodes, worker in
-                for node in nodes { searches[worker].improve(node, circles, randomCount, roundSeed) }
+            try job.forEachChunk(of: nodeCount, size: job.chunkSize / 64 + 1) { [filter] nodes, worker in
+                for node in nodes where filter.isSource(node) || filter.isTarget(node) {
+                    searches[worker].improve(node, circles, randomCount, roundSeed)
+                }
             }
             let changeCount = searches.reduce(0) { $0 + $1.changeCount }
             outcome.comparisonCount += searches.reduce(0) { $0 + $1.comparisonCount }
             outcome.iterationCount = round
             outcome.didConverge =
-                round > 0 && Double(changeCount) <= deltaThreshold * Double(nodeCount * matches.capacity)
+                round > 0 && Double(changeCount) <= deltaThreshold * Double(searchingCount * matches.capacity)
         }
     }
 }
@@ -118,7 +139,8 @@ private struct Circles: Sendable {
         self.sampleCount = sampleCount
     }
 
-    func draw(from matches: BestMatches, _ random: inout SplitMix, _ job: Job) throws(GraphError) {
+    func draw(from matches: BestMatches, _ filter: PairFilter, _ random: inout SplitMix, _ job: Job) throws(GraphError)
+    {
         new.removeAll()
         old.removeAll()
         for node in 0..<NodeIndex(matches.nodeCount) {
@@ -129,7 +151,7 @@ private struct Circles: Sendable {
                 if own[place].isNew { newCount += 1 }
                 own[place].isNew = false
                 samples.offer(own[place].node, to: node, &random)
-                samples.offer(node, to: own[place].node, &random)
+                if filter.isTarget(Int(node)) { samples.offer(node, to: own[place].node, &random) }
             }
             try job.step()
         }
@@ -167,13 +189,15 @@ private struct Samples: Sendable {
 private struct Search: Sendable {
     private let features: [Feature]
     private let matches: BestMatches
+    private let targets: Buffer<NodeIndex>
     /// For each node, the last one that has met it in this round.
     private let metBy: Buffer<NodeIndex>
     /// Of changes and of comparisons.
     private let counts: Buffer<Int>
 
-    init(_ features: [Feature], _ matches: BestMatches, _ job: Job) throws(GraphError) {
+    init(_ features: [Feature], _ matches: BestMatches, _ targets: Buffer<NodeIndex>, _ job: Job) throws(GraphError) {
         self.features = features
+        self.targets = targets
         self.matches = matches
         metBy = try job.buffer(repeating: .none, count: matches.nodeCount)
         counts = try job.buffer(repeating: 0, count: 2)
@@ -206,7 +230,7 @@ private struct Search: Sendable {
         }
         for member in circles.old[own] { circles.new[member].forEach(meet) }
         var random = SplitMix(seed: seed, stream: UInt64(node))
-        for _ in 0..<randomCount { meet(NodeIndex(random.number(below: matches.nodeCount))) }
+        for _ in 0..<randomCount { meet(targets[random.number(below: targets.count)]) }
         counts[0] += changeCount
         counts[1] += comparisonCount
     }

@@ -12,7 +12,7 @@ package struct NodeSimilarity: Sendable {
 
     package struct Outcome: Sendable {
         package let matches: BestMatches
-        /// The nodes whose degrees are in the range.
+        /// The sources whose degrees are in the range.
         package let comparedCount: Int
     }
 
@@ -24,6 +24,9 @@ package struct NodeSimilarity: Sendable {
     package var cutoff: Double = 1e-42
     /// Nodes with fewer or more neighbours take no part.
     package var degrees: ClosedRange<Int> = 1...Int.max
+    package var filter: PairFilter = PairFilter()
+    /// A number for each node. Only nodes with the same one are compared.
+    package var groups: Buffer<NodeIndex>?
 
     package init() {}
 
@@ -47,7 +50,7 @@ package struct NodeSimilarity: Sendable {
         // One node may meet all relationships, so the parts are small.
         try job.forEachChunk(of: nodeCount, size: job.chunkSize / 256 + 1) { nodes, worker in
             var shared = tallies[worker]
-            for node in nodes where sizes[node] > 0 {
+            for node in nodes where sizes[node] > 0 && filter.isSource(node) {
                 for own in outgoing[node] {
                     for other in incoming[own.target] where other.target != node && sizes[other.target] > 0 {
                         let part = metric == .cosine ? own.weight * other.weight : min(own.weight, other.weight)
@@ -55,16 +58,22 @@ package struct NodeSimilarity: Sendable {
                     }
                 }
                 for other in 0..<NodeIndex(cutoff == 0 ? nodeCount : 0) {
-                    if other != node, sizes[other] > 0, shared[other] == 0 { matches.offer(other, score: 0, to: node) }
+                    guard other != node, sizes[other] > 0, shared[other] == 0, mayMatch(node, other) else { continue }
+                    matches.offer(other, score: 0, to: node)
                 }
                 shared.drain { other, sum in
                     let score = similarity(sharing: sum, sizes[node], sizes[other])
-                    if score >= cutoff { matches.offer(other, score: score, to: node) }
+                    if score >= cutoff, mayMatch(node, other) { matches.offer(other, score: score, to: node) }
                 }
             }
         }
         if let countOfAll { try matches.keepBestOfAll(countOfAll, job) }
-        return Outcome(matches: matches, comparedCount: sizes.count { $0 > 0 })
+        return Outcome(matches: matches, comparedCount: sizes.indices.count { sizes[$0] > 0 && filter.isSource($0) })
+    }
+
+    @inline(__always)
+    private func mayMatch(_ node: Int, _ other: NodeIndex) -> Bool {
+        filter.isTarget(Int(other)) && groups?[node] == groups?[other]
     }
 
     private func size(of row: Row) -> Double {
