@@ -160,7 +160,8 @@ var targets: [Target] = [
     module("Engine/GraphAlgorithms", ["GraphModel", "FileSystem", "CMartlet"], exclude: ["DESIGN.md"]),
     module("Engine/ProcedureAPI", ["GraphModel", "Security", "LuceneQuery", "Storage", "Cypher", "Traversal"]),
     module(
-        "Engine/DataScience", ["GraphModel", "FileSystem", "Security", "Storage", "GraphAlgorithms", "ProcedureAPI"],
+        "Engine/DataScience",
+        ["GraphModel", "FileSystem", "Security", "Storage", "Cypher", "GraphAlgorithms", "ProcedureAPI"],
         exclude: ["DESIGN.md"]),
     module(
         "Engine/APOC",

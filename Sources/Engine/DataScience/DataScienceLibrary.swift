@@ -4,16 +4,24 @@ internal import ProcedureAPI
 /// The procedures and functions of Neo4j's Graph Data Science library that Martlet has, with its names and signatures.
 /// ``CypherProjection`` is its aggregate.
 package enum DataScienceLibrary {
-    package static let procedures: [GraphProcedure] = [
-        ProjectionProcedures.all, CatalogProcedures.all, NodePropertyProcedures.all, RelationshipProcedures.all,
-        SystemProcedures.all, algorithms.flatMap(\.procedures), [CommunityAlgorithms.triangles],
-    ].joined().map(failingAsProcedure)
+    package static let procedures: [GraphProcedure] = (current + OlderNames.procedures(for: current)).map(
+        failingAsProcedure)
+
+    /// Without the older names.
+    static let current: [GraphProcedure] = [
+        ProjectionProcedures.all, DerivedGraphProcedures.all, [GeneratedGraph.procedure], CatalogProcedures.all,
+        NodePropertyProcedures.all, NodeLabelProcedures.all, RelationshipProcedures.all, SystemProcedures.all,
+        algorithms.flatMap(\.procedures), [CommunityAlgorithms.triangles],
+    ].flatMap(\.self)
 
     package static let functions: [GraphFunction] =
         UtilityFunctions.all + SimilarityFunctions.all + LinkPredictionFunctions.all
 
-    private static let algorithms: [Algorithm] =
-        CentralityAlgorithms.all + CommunityAlgorithms.all + PathAlgorithms.all + SimilarityAlgorithms.all
+    private static let algorithms: [Algorithm] = [
+        CentralityAlgorithms.all, CommunityAlgorithms.all, GroupingAlgorithms.all, PathAlgorithms.all,
+        TreeAlgorithms.all,
+        SimilarityAlgorithms.all, EmbeddingAlgorithms.all,
+    ].flatMap(\.self)
 
     /// Applications expect Neo4j's code for whatever a procedure refuses.
     private static func failingAsProcedure(_ procedure: GraphProcedure) -> GraphProcedure {

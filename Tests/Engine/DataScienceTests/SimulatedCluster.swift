@@ -140,6 +140,7 @@ private final class PlainContext: ProcedureContext {
 
     var changeCounts: [(name: String, count: Int)] { [] }
     var traversalControl: TraversalControl { TraversalControl() }
+    var answersAsNeo4j: Bool { false }
 
     func check() {}
     func step(_ count: Int) {}

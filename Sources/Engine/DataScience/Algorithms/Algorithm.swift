@@ -31,6 +31,8 @@ struct Algorithm: Sendable {
     /// What `mutate` and `write` make.
     enum Product: Sendable {
         case nodeProperty
+        /// Node properties that the algorithm names.
+        case ownNodeProperties
         /// With a property that the options name.
         case scoredRelationships
         /// - Parameter property: their one property, if they have any.
@@ -126,7 +128,7 @@ struct Algorithm: Sendable {
         add(computation, threadCount: job.concurrency, to: &estimate)
         let usedByteCount = job.account.peakByteCount - fetchedByteCount
         invariant(
-            usedByteCount <= estimate.mostByteCount || run.hasReadLists,
+            usedByteCount <= estimate.mostByteCount || run.exceedsEstimates,
             "\(name) has taken \(usedByteCount) bytes, and its estimate is \(estimate.mostByteCount)")
 
         run.report("preProcessingMillis", .count(preparation))
@@ -174,7 +176,12 @@ struct Algorithm: Sendable {
 }
 
 extension Algorithm.Product {
-    var isOfNodes: Bool { if case .nodeProperty = self { true } else { false } }
+    var isOfNodes: Bool {
+        switch self {
+        case .nodeProperty, .ownNodeProperties: true
+        case .scoredRelationships, .relationships: false
+        }
+    }
 }
 
 /// The options that all algorithms have.
@@ -184,7 +191,7 @@ struct RunRequest {
     /// Of what `mutate` or `write` makes; nil where it has none.
     private(set) var property: String?
     private(set) var relationshipType: String?
-    private let labels: [String]
+    let labels: [String]
     private let types: [String]
     private let weight: String?
 
@@ -200,6 +207,7 @@ struct RunRequest {
         switch algorithm.product {
         case .nodeProperty, .scoredRelationships: property = try options.newName("\(mode.rawValue)Property")
         case .relationships(let fixed): property = fixed
+        case .ownNodeProperties: break
         }
     }
 
@@ -218,4 +226,16 @@ struct RunRequest {
 extension Configuration {
     /// It is an upper bound, and one thread writes.
     func takeWriteConcurrency() throws(GraphError) { _ = try integer("writeConcurrency", 1, in: 1 ... .max) }
+
+    /// It says how threads share the nodes, and changes no result.
+    func takePartitioning() throws(GraphError) { _ = try string("partitioning") }
+
+    /// It says how many nodes a thread takes at once, and changes no result.
+    func takeBatchSize() throws(GraphError) { _ = try integer("batchSize", 10_000, in: 1 ... .max) }
+
+    /// `mutateProperty` or `writeProperty` of an algorithm that names its own properties.
+    func prefix(in mode: Mode) throws(GraphError) -> String {
+        guard mode == .mutate || mode == .write else { return "" }
+        return try string("\(mode.rawValue)Property") ?? ""
+    }
 }

@@ -6,7 +6,7 @@ enum CentralityAlgorithms {
     static let all: [Algorithm] = [
         ranking("gds.pageRank", "Ranks nodes by the ranks of those that point to them.", isArticleRank: false),
         ranking("gds.articleRank", "PageRank in which nodes with few relationships count less.", isArticleRank: true),
-        eigenvector, degree, betweenness, closeness, harmonic, articulationPoints, bridges,
+        eigenvector, degree, betweenness, closeness, harmonic, articulationPoints, bridges, hits, influence,
     ]
 
     private static let scores: [Field] = Field.list(["nodeId": .integer, "score": .float])
@@ -54,6 +54,11 @@ enum CentralityAlgorithms {
         let scaler = try Scaler(options)
         return Computation(Footprint(perNode: 40)) { run throws(GraphError) in
             centrality.sources = try run.nodes(sources, in: "sourceNodes")
+            centrality.iteratesAsGDS = run.call.context.answersAsNeo4j
+            if centrality.iteratesAsGDS, !sources.isEmpty {
+                run.call.context.warn("As in GDS, gds.eigenvector ignores sourceNodes.")
+                centrality.sources = []
+            }
             try give(try centrality.run(on: run.topology, run.job), scaler, run)
         }
     }
@@ -132,6 +137,58 @@ enum CentralityAlgorithms {
         Computation(cutsFootprint) { run throws(GraphError) in
             for bridge in try Cuts(of: run.topology, run.job).bridges {
                 guard try run.emit([run.id(bridge.parent), run.id(bridge.child)]) else { return }
+            }
+        }
+    }
+
+    private static let hits: Algorithm = Algorithm(
+        "gds.hits", "Scores nodes as hubs, which point to authorities, and as authorities.", makes: .ownNodeProperties,
+        takesWeights: false, streams: Field.list(["nodeId": .integer, "values": .map]),
+        tells: Field.list(["ranIterations": .integer, "didConverge": .boolean])
+    ) { options, mode throws(GraphError) in
+        let iterationCount = try options.integer("hitsIterations", 20)
+        let authorityKey = try options.newName("authProperty", "auth")
+        let hubKey = try options.newName("hubProperty", "hub")
+        guard !codeUnitsEqual(authorityKey, hubKey) else {
+            throw GraphError(.argumentError, "authProperty and hubProperty are both `\(hubKey)`: choose two names")
+        }
+        let hasOtherKey = try !options.prefix(in: mode).isEmpty
+        try options.takePartitioning()
+        return Computation(Footprint(perNode: 32)) { run throws(GraphError) in
+            if hasOtherKey {
+                run.call.context.warn(
+                    "gds.hits ignores \(mode.rawValue)Property: authProperty and hubProperty are the names.")
+            }
+            let scores = try HubsAndAuthorities(of: run.topology, iterationCount: iterationCount, run.job)
+            // GDS counts both sums and both scalings.
+            let stepsPerIteration = 4
+            run.report("ranIterations", .count(stepsPerIteration * iterationCount))
+            run.report("didConverge", .boolean(false))
+            try run.give([(authorityKey, .floats(scores.authorities)), (hubKey, .floats(scores.hubs))])
+        }
+    }
+
+    private static let influence: Algorithm = Algorithm(
+        "gds.influenceMaximization.celf", "The few nodes from which something spreads furthest.", takesWeights: false,
+        streams: Field.list(["nodeId": .integer, "spread": .float]),
+        tells: Field.list(["totalSpread": .float, "nodeCount": .integer])
+    ) { options, _ throws(GraphError) in
+        var search = InfluenceMaximization()
+        search.seedCount = try options.required("seedSetSize", options.integer)
+        search.probability = try options.number("propagationProbability", search.probability)
+        search.simulationCount = try options.integer("monteCarloSimulations", search.simulationCount, in: 1 ... .max)
+        search.seed = try options.seed("randomSeed")
+        return Computation(Footprint(perNode: addSaturating(72, search.simulationCount))) { run throws(GraphError) in
+            let choices = try search.run(on: run.topology, run.job)
+            run.report("totalSpread", .float(choices.reduce(0) { $0 + $1.gain }))
+            run.report("nodeCount", .count(run.nodeCount))
+            guard run.mode == .stream else {
+                let gains = try run.job.buffer(repeating: 0.0, count: run.nodeCount)
+                for choice in choices { gains[choice.node] = choice.gain }
+                return try run.give(.floats(gains))
+            }
+            for choice in choices {
+                guard try run.emit([run.id(choice.node), .float(choice.gain)]) else { return }
             }
         }
     }

@@ -5,11 +5,11 @@ internal import ProcedureAPI
 enum CommunityAlgorithms {
     static let all: [Algorithm] = [
         weakComponents, strongComponents, louvain, leiden, labelPropagation, cores, triangleCount, clustering,
-        modularity,
+        modularity, modularityOptimization, conductance,
     ]
 
     private static let components: [Field] = Field.list(["nodeId": .integer, "componentId": .integer])
-    private static let communities: [Field] = Field.list(["nodeId": .integer, "communityId": .integer])
+    static let communities: [Field] = Field.list(["nodeId": .integer, "communityId": .integer])
 
     // MARK: Components
 
@@ -173,6 +173,45 @@ enum CommunityAlgorithms {
             run.report("modularity", .float(modularity.total))
             for leader in leaders where run.mode == .stream {
                 guard try run.emit([.integer(given.values[leader]), .float(modularity.parts[leader])]) else { return }
+            }
+        }
+    }
+
+    private static let modularityOptimization: Algorithm = Algorithm(
+        "gds.modularityOptimization", "Communities of high modularity, by moving single nodes.", streams: communities,
+        tells: Field.list(["nodes": .integer, "didConverge": .boolean, "ranIterations": .integer, "modularity": .float])
+            + Partition.Noun.community.statistics
+    ) { options, mode throws(GraphError) in
+        var search = ModularityOptimization()
+        search.iterationCountMaximum = try options.integer("maxIterations", search.iterationCountMaximum)
+        search.tolerance = try options.number("tolerance", search.tolerance)
+        try options.takeBatchSize()
+        let partition = try Partition(.community, options, mode)
+        return Computation(Footprint(perNode: 96 + Partition.byteCountPerNode, perRelationship: 24)) {
+            run throws(GraphError) in
+            let seeds = try partition.seeds(run)
+            search.seeds = seeds?.leaders
+            let outcome = try search.run(on: run.topology, run.job)
+            run.report("nodes", .count(run.nodeCount))
+            run.report("didConverge", .boolean(outcome.didConverge))
+            run.report("ranIterations", .count(outcome.iterationCount))
+            run.report("modularity", .float(outcome.modularity))
+            let names = try seeds?.ids(of: outcome.communities, run.job)
+            try partition.give(try partition.ids(of: outcome.communities, named: names, run), after: seeds, run)
+        }
+    }
+
+    private static let conductance: Algorithm = Algorithm(
+        "gds.conductance", "For each given community, the share of its relationships that leave it.", modes: [.stream],
+        streams: Field.list(["community": .integer, "conductance": .float])
+    ) { options, _ throws(GraphError) in
+        let property = try options.required("communityProperty", options.string)
+        return Computation(Footprint(perNode: 48)) { run throws(GraphError) in
+            let given = try Seeds(property, run)
+            let shares = try Conductance.run(of: given.leaders, in: run.topology, run.job)
+            for leader in shares.indices
+            where !shares[leader].isNaN && given.values[leader] != NodeColumn.missingInteger {
+                guard try run.emit([.integer(given.values[leader]), .float(shares[leader])]) else { return }
             }
         }
     }

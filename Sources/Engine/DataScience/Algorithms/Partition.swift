@@ -77,7 +77,8 @@ struct Partition {
         seedProperty = takesSeeds ? try options.string("seedProperty") : nil
         hasConsecutiveIDs = try options.boolean("consecutiveIds", false)
         let sizeKey = noun == .community ? "minCommunitySize" : "minComponentSize"
-        sizeMinimum = mode == .stream || mode == .write ? try options.integer(sizeKey, 1, in: 1 ... .max) : 1
+        let sizes: ClosedRange<Int> = (noun == .community ? 1 : 0) ... .max
+        sizeMinimum = mode == .stream || mode == .write ? try options.integer(sizeKey, 1, in: sizes) : 1
         if seedProperty != nil, hasConsecutiveIDs {
             throw GraphError(.argumentError, "seedProperty and consecutiveIds both choose the ids: leave one out")
         }

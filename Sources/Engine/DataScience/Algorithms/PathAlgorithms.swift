@@ -5,91 +5,17 @@ internal import ProcedureAPI
 
 enum PathAlgorithms {
     static let all: [Algorithm] = [
-        dijkstra, aStar, yen, singleSource, deltaStepping, allPairs, breadthFirst, depthFirst, spanningTree, randomWalk,
-        topologicalSort,
+        dijkstra, aStar, yen, singleSource, deltaStepping, allPairs, breadthFirst, depthFirst, randomWalk,
+        topologicalSort, bellmanFord, longestPath, collapsePath,
     ]
 
     // MARK: Shortest paths
-
-    /// What a search from one node is asked, and what becomes of its paths.
-    private struct Route {
-        /// A search, and a relationship for each node.
-        static let footprint: Footprint = Footprint(perNode: 104)
-
-        private let sourceNode: Value
-        private let writesNodeIDs: Bool
-        private let writesCosts: Bool
-
-        init(_ options: Configuration, _ mode: Mode) throws(GraphError) {
-            sourceNode = try options.required("sourceNode", options.node)
-            writesNodeIDs = mode == .write ? try options.boolean("writeNodeIds", false) : false
-            writesCosts = mode == .write ? try options.boolean("writeCosts", false) : false
-        }
-
-        func source(_ run: Run) throws(GraphError) -> NodeIndex { try run.node(sourceNode, in: "sourceNode") }
-
-        /// - Parameter next: gives nil after the last path.
-        func give(_ run: Run, _ next: () throws(GraphError) -> WeightedPath?) throws(GraphError) {
-            var index = 0
-            while run.mode == .stream, let path = try next() {
-                let row: [Value] = [
-                    .count(index), run.id(path.nodes[0]), run.id(path.nodes[path.nodes.count - 1]),
-                    .float(path.totalCost),
-                    try run.ids(path.nodes), .list(path.costs.map(Value.float)),
-                    try run.path(through: path.nodes, type: "PATH_\(index)", costs: path.costs),
-                ]
-                try run.job.step(path.nodes.count)
-                guard try run.emit(row) else { return }
-                index += 1
-            }
-            try run.keepRelationships { add throws(GraphError) in
-                while let path = try next() {
-                    var more: [MapEntry] = []
-                    if writesNodeIDs { more.append(("nodeIds", try run.ids(path.nodes))) }
-                    if writesCosts { more.append(("costs", .list(path.costs.map(Value.float)))) }
-                    try add(path.nodes[0], path.nodes[path.nodes.count - 1], path.totalCost, more)
-                }
-            }
-        }
-
-        /// - Parameter targets: nil for all nodes.
-        func giveCheapest(to targets: [NodeIndex]?, _ run: Run) throws(GraphError) {
-            let paths = try ShortestPaths(from: try source(run), to: targets, in: run.topology, run.job)
-            try give(to: paths.targets, run, cost: paths.cost) { paths.path }
-        }
-
-        func giveAll(delta: Double, _ run: Run) throws(GraphError) {
-            let search = try DeltaStepping(from: try source(run), delta: delta, in: run.topology, run.job)
-            let reached = (0..<NodeIndex(run.nodeCount)).lazy.filter { search.costs[$0] < .infinity }
-            try give(to: reached, run, cost: { search.costs[$0] }) { () throws(GraphError) in try search.paths(run.job)
-            }
-        }
-
-        /// - Parameter trace: called only if whole paths are needed. To follow each back takes longer than the search.
-        private func give(
-            to targets: some Sequence<NodeIndex>, _ run: Run, cost: (NodeIndex) -> Double,
-            trace: () throws(GraphError) -> (NodeIndex) -> WeightedPath
-        ) throws(GraphError) {
-            let source = try source(run)
-            let needsWholePaths =
-                writesNodeIDs || writesCosts || ["nodeIds", "costs", "path"].contains(where: run.isWanted)
-            let wholePath = needsWholePaths ? try trace() : nil
-            var remaining = targets.makeIterator()
-            try give(run) {
-                guard let target = remaining.next() else { return nil }
-                return wholePath?(target) ?? WeightedPath(from: source, to: target, cost: cost(target))
-            }
-        }
-    }
 
     private static func search(
         _ name: String, _ summary: String, modes: [Mode] = [.stream, .mutate, .write],
         _ configure: @escaping Algorithm.Configure
     ) -> Algorithm {
-        let fields = Field.list([
-            "index": .integer, "sourceNode": .integer, "targetNode": .integer, "totalCost": .float, "nodeIds": .list,
-            "costs": .list, "path": .path,
-        ])
+        let fields = Route.fields + Field.list(["path": .path])
         return Algorithm(
             name, summary, modes: modes, makes: .relationships(property: "totalCost"), streams: fields, configure)
     }
@@ -189,6 +115,67 @@ enum PathAlgorithms {
         }
     }
 
+    private static let bellmanFord: Algorithm = Algorithm(
+        "gds.bellmanFord", "The cheapest paths from one node where weights may be negative, or else negative cycles.",
+        makes: .relationships(property: "totalCost"),
+        streams: Route.fields + Field.list(["route": .path, "isNegativeCycle": .boolean]),
+        tells: Field.list(["containsNegativeCycle": .boolean])
+    ) { options, mode throws(GraphError) in
+        var route = try Route(options, mode)
+        let isKept = mode == .mutate || mode == .write
+        let givesCycles = isKept ? try options.boolean("\(mode.rawValue)NegativeCycles", false) : true
+        return Computation(Route.footprint) { run throws(GraphError) in
+            let source = try route.source(run)
+            let search = try BellmanFord(from: source, in: run.topology, run.job)
+            let hasCycles = !search.negativeCycles.isEmpty
+            run.report("containsNegativeCycle", .boolean(hasCycles))
+            route.moreCells = [.boolean(hasCycles)]
+            if hasCycles {
+                var cycles = search.negativeCycles.makeIterator()
+                return try route.give(run) { givesCycles ? cycles.next().map(search.tree.path) : nil }
+            }
+            let reached = (0..<NodeIndex(run.nodeCount)).lazy.filter { search.costs[$0] < .infinity }
+            try route.give(to: reached, run, source: { _ in source }, cost: { search.costs[$0] }) { search.tree.path }
+        }
+    }
+
+    private static let longestPath: Algorithm = search(
+        "gds.dag.longestPath", "For each node that lies behind no cycle, the most costly path to it.", modes: [.stream]
+    ) { options, mode throws(GraphError) in
+        let route = try Route(options, mode, hasSource: false)
+        return Computation(Route.footprint) { run throws(GraphError) in
+            let paths = try LongestPaths(in: run.topology, run.job)
+            try route.give(to: paths.targets, run, source: { paths.sources[$0] }, cost: { paths.costs[$0] }) {
+                paths.tree.path
+            }
+        }
+    }
+
+    private static let collapsePath: Algorithm = Algorithm(
+        "gds.collapsePath", "Joins the ends of paths whose relationships have given types.", modes: [.mutate],
+        makes: .relationships(property: nil), takesWeights: false, streams: []
+    ) { options, _ throws(GraphError) in
+        let templates = try options.required("pathTemplates", options.value).asElements.map {
+            template throws(GraphError) in try template.asStrings("pathTemplates")
+        }
+        guard !templates.contains(where: \.isEmpty) else {
+            throw GraphError(.argumentError, "a list in `pathTemplates` is empty: name a type for each step")
+        }
+        let allowsLoops = try options.boolean("allowSelfLoops", false)
+        return Computation(Footprint(perNode: 16)) { run throws(GraphError) in
+            var graphs: [CodeUnitKey: Topology] = [:]
+            for type in templates.joined() where graphs[CodeUnitKey(type)] == nil {
+                graphs[CodeUnitKey(type)] = try run.topology(ofType: type)
+            }
+            let steps = templates.map { $0.compactMap { graphs[CodeUnitKey($0)] } }
+            try run.keepRelationships { add throws(GraphError) in
+                try CollapsedPaths.forEach(of: steps, nodeCount: run.nodeCount, allowsLoops: allowsLoops, run.job) {
+                    source, target throws(GraphError) in try add(source, target, 0, [])
+                }
+            }
+        }
+    }
+
     // MARK: Traversals
 
     private typealias Traverse =
@@ -237,44 +224,11 @@ enum PathAlgorithms {
         return try search.run(from: source, in: run.topology, run.job)
     }
 
-    private enum Objective: String, CaseIterable { case minimum, maximum }
-
-    private static let spanningTree: Algorithm = Algorithm(
-        "gds.spanningTree", "The lightest or heaviest tree that spans the component of one node.",
-        makes: .scoredRelationships,
-        streams: Field.list(["nodeId": .integer, "parentId": .integer, "weight": .float]),
-        tells: Field.list(["effectiveNodeCount": .integer, "totalWeight": .float])
-    ) { options, _ throws(GraphError) in
-        let sourceNode = try options.required("sourceNode", options.node)
-        let isMaximum = try options.choice("objective", Objective.minimum) == .maximum
-        return Computation(Footprint(perNode: 104, perRelationship: 24)) { run throws(GraphError) in
-            let root = try run.node(sourceNode, in: "sourceNode")
-            let tree = try SpanningTree(from: root, in: run.topology, isMaximum: isMaximum, run.job)
-            run.report("effectiveNodeCount", .count(tree.nodes.count))
-            run.report("totalWeight", .float(tree.totalWeight))
-            for node in tree.nodes where run.mode == .stream {
-                guard try run.emit([run.id(node), run.id(tree.parents[node]), .float(tree.weights[node])]) else {
-                    return
-                }
-            }
-            try run.keepRelationships { add throws(GraphError) in
-                for node in tree.nodes.dropFirst() { try add(tree.parents[node], node, tree.weights[node], []) }
-            }
-        }
-    }
-
     private static let randomWalk: Algorithm = Algorithm(
         "gds.randomWalk", "Random walks from some or all nodes.", modes: [.stream, .stats, .mutate],
         streams: Field.list(["nodeIds": .list, "path": .path])
     ) { options, _ throws(GraphError) in
-        var walks = RandomWalks()
-        walks.length = try options.integer("walkLength", walks.length, in: 1 ... .max)
-        walks.walksPerNode = try options.integer("walksPerNode", walks.walksPerNode)
-        walks.inOutFactor = try options.number("inOutFactor", walks.inOutFactor)
-        walks.returnFactor = try options.number("returnFactor", walks.returnFactor)
-        walks.seed = try options.seed("randomSeed")
-        // An upper bound: one walk is kept at a time.
-        _ = try options.integer("walkBufferSize", 1000, in: 1 ... .max)
+        var walks = try RandomWalks(options)
         let sources = try options.nodes("sourceNodes") ?? []
         let walkByteCount = multiplySaturating(walks.length, MemoryLayout<NodeIndex>.stride)
         return Computation(Footprint(perNode: 64, perRelationship: 32, fixed: walkByteCount)) {

@@ -16,8 +16,8 @@ final class Run {
     private(set) var reported: [String: Value] = ["postProcessingMillis": .integer(0)]
     /// What was not spent on the algorithm itself.
     private(set) var laterMilliseconds: Int = 0
-    /// No estimate knows their lengths.
-    private(set) var hasReadLists: Bool = false
+    /// Whether it has taken what no estimate knows, such as lists of any length.
+    var exceedsEstimates: Bool = false
 
     /// - Parameter wanted: the fields that the statement reads.
     init(
@@ -54,13 +54,7 @@ final class Run {
     }
 
     func node(_ value: Value, in option: String) throws(GraphError) -> NodeIndex {
-        let index = try graph.index(of: value, in: option)
-        let place = view.subset?.places[index] ?? index
-        guard place != .none else {
-            throw GraphError(
-                .argumentError, "the node \(graph.nodes.ids[index]) of `\(option)` has none of the nodeLabels")
-        }
-        return place
+        try view.node(value, of: graph, in: option)
     }
 
     func nodes(_ values: [Value], in option: String) throws(GraphError) -> [NodeIndex] {
@@ -74,7 +68,7 @@ final class Run {
     /// - Parameter mayLack: whether a node may be without it.
     func column(_ name: String, mayLack: Bool = false) throws(GraphError) -> NodeColumn {
         var column = graph.column(of: try graph.manifest.part(.nodeProperty, named: name))
-        if column.type.isList { hasReadLists = true }
+        if column.type.isList { exceedsEstimates = true }
         if let members = view.subset?.members { column = try column.gathered(members, job) }
         if !mayLack, let lacking = (0..<nodeCount).first(where: column.isMissing) {
             throw GraphError(
@@ -95,9 +89,48 @@ final class Run {
         }
     }
 
+    /// For each node the numbers of some properties, one after the other.
+    func vectors(of properties: [String]) throws(GraphError) -> Lists<Double> {
+        let columns = try properties.map { name throws(GraphError) in try column(name) }
+        let starts = try job.buffer(repeating: 0, count: nodeCount + 1)
+        let elements: Buffer<Double> = try job.buffer(uninitializedCount: columns.reduce(0) { $0 + $1.elementCount })
+        var count = 0
+        for node in 0..<nodeCount {
+            for column in columns {
+                for place in 0..<column.width(of: node) {
+                    elements[count] = column.number(of: node, at: place)
+                    count += 1
+                }
+            }
+            starts[node + 1] = count
+            try job.step()
+        }
+        return Lists(starts: starts, elements: elements)
+    }
+
+    /// Which nodes an option chooses, by a label, by nodes or by their ids.
+    func marks(_ chosen: Value, in option: String) throws(GraphError) -> Buffer<Bool> {
+        if case .string(let name) = chosen {
+            let label = try graph.manifest.part(.label, named: name.text)
+            return try job.buffer(count: nodeCount) { graph.has(label, graphIndex(NodeIndex($0))) }
+        }
+        let isChosen = try job.buffer(repeating: false, count: nodeCount)
+        for node in try nodes(chosen.asElements, in: option) { isChosen[node] = true }
+        return isChosen
+    }
+
+    /// The same nodes with the relationships of one type.
+    func topology(ofType name: String) throws(GraphError) -> Topology {
+        let selection = try Selection(of: graph.manifest, labels: request.labels, types: [name], weight: nil)
+        exceedsEstimates = true
+        return try GraphView(selection, of: graph, job).topology
+    }
+
     // MARK: Statistics
 
     func isWanted(_ field: String) -> Bool { wanted.contains(field) }
+
+    var wantsPaths: Bool { isWanted("path") || isWanted("route") }
 
     func report(_ field: String, _ value: Value) { reported[field] = value }
 
@@ -121,6 +154,8 @@ final class Run {
 
     // MARK: Node properties
 
+    typealias NamedColumn = (name: String, column: NodeColumn)
+
     /// Hands over a value for each node, as the mode says. Missing values are left out.
     ///
     /// - Parameter isNew: whether the database lacks the value of a node.
@@ -132,34 +167,59 @@ final class Run {
                 try job.step()
                 guard try emit([id(NodeIndex(node)), column[node]]) else { return }
             }
-        case .mutate: try timing("mutateMillis") { () throws(GraphError) in try mutate(column) }
-        case .write: try timing("writeMillis") { () throws(GraphError) in try write(column, isNew) }
+        case .mutate, .write: try keep([(request.property ?? "", column)], isNew: isNew)
         }
     }
 
-    private func mutate(_ column: NodeColumn) throws(GraphError) {
-        let whole =
-            try view.subset.map { subset throws(GraphError) in try column.gathered(subset.places, job) } ?? column
-        let labels = (view.selection.labels ?? graph.manifest.parts(.label)).map(\.name)
-        let part = Part(
-            .nodeProperty(whole), named: request.property ?? "", nodeCount: graph.nodes.count, labels: labels)
-        try call.add(part, to: graph.manifest, job)
-        report("nodePropertiesWritten", .count((0..<nodeCount).count { !column.isMissing($0) }))
+    /// Makes node properties in the modes `mutate` and `write`.
+    func keep(_ columns: [NamedColumn], isNew: (Int) -> Bool = { _ in true }) throws(GraphError) {
+        guard mode == .mutate || mode == .write else { return }
+        try timing("\(mode.rawValue)Millis") { () throws(GraphError) in
+            let count = mode == .write ? try write(columns, isNew) : try mutate(columns)
+            report("nodePropertiesWritten", .count(count))
+        }
     }
 
-    private func write(_ column: NodeColumn, _ isNew: (Int) -> Bool) throws(GraphError) {
+    private func mutate(_ columns: [NamedColumn]) throws(GraphError) -> Int {
+        for (name, _) in columns { try graph.manifest.requireNone(.nodeProperty, named: name) }
+        let labels = (view.selection.labels ?? graph.manifest.parts(.label)).map(\.name)
+        var count = 0
+        for (name, column) in columns {
+            let whole =
+                try view.subset.map { subset throws(GraphError) in try column.gathered(subset.places, job) } ?? column
+            let part = Part(.nodeProperty(whole), named: name, nodeCount: graph.nodes.count, labels: labels)
+            try call.add(part, to: graph.manifest, job)
+            count += (0..<nodeCount).count { !column.isMissing($0) }
+        }
+        return count
+    }
+
+    private func write(_ columns: [NamedColumn], _ isNew: (Int) -> Bool) throws(GraphError) -> Int {
         let writer = try StoreWriter(for: graph.manifest, call)
-        let key = request.property ?? ""
         try job.begin("Writing", stepCount: graph.nodes.count)
         // By id, so that a batch changes few ranges.
         for index in graph.nodes.order {
             try job.step()
             let node = view.subset?.places[index] ?? index
-            guard node != .none, !column.isMissing(Int(node)), isNew(Int(node)) else { continue }
-            try writer.add([(key, column[Int(node)])], of: graph.nodes.ids[index])
+            guard node != .none, isNew(Int(node)) else { continue }
+            let properties: [MapEntry] = columns.compactMap { name, column in
+                column.isMissing(Int(node)) ? nil : (name, column[Int(node)])
+            }
+            if !properties.isEmpty { try writer.add(properties, of: graph.nodes.ids[index]) }
         }
         try writer.flush()
-        report("nodePropertiesWritten", .count(writer.propertyCount))
+        return writer.propertyCount
+    }
+
+    /// Hands over several values for each node. A stream has them in a map.
+    func give(_ columns: [NamedColumn]) throws(GraphError) {
+        try keep(columns)
+        for node in 0..<nodeCount where mode == .stream {
+            try job.step()
+            guard try emit([id(NodeIndex(node)), .map(MapValue(columns.map { ($0.name, $0.column[node]) }))]) else {
+                return
+            }
+        }
     }
 
     // MARK: Relationships
@@ -193,7 +253,7 @@ final class Run {
     }
 
     private func write(_ type: String, _ body: (AddRelationship) throws(GraphError) -> Void) throws(GraphError) -> Int {
-        let writer = try StoreWriter(for: graph.manifest, relationshipType: type, call)
+        let writer = try StoreWriter(.relationships(type: type), for: graph.manifest, call)
         try body { source, target, score, more throws(GraphError) in
             try job.step()
             let own: [MapEntry] = request.property.map { [($0, .float(score))] } ?? []
@@ -204,13 +264,13 @@ final class Run {
     }
 
     /// A path through nodes of the database, over relationships that exist only in the result. Null unless the statement reads
-    /// the field `path`, and the nodes are there.
+    /// the field `path` or `route`, and the nodes are there.
     ///
     /// - Parameter costs: up to each node. A relationship gets the cost of its own hop.
     func path(through nodes: some Collection<NodeIndex>, type: String, costs: [Double]? = nil) throws(GraphError)
         -> Value
     {
-        guard isWanted("path"), graph.manifest.hasStoredNodes, !nodes.isEmpty else { return .null }
+        guard wantsPaths, graph.manifest.hasStoredNodes, !nodes.isEmpty else { return .null }
         let transaction = call.context.transaction
         let virtualByteCount = 128
         // The transaction keeps them.

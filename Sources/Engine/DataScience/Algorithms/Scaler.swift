@@ -32,12 +32,19 @@ struct Scaler {
         try details.finish()
     }
 
-    /// Where all would be divided by 0, all become 0.
-    func apply(to scores: Buffer<Double>) {
-        guard kind != .none, let least = scores.min(), let greatest = scores.max() else { return }
-        let mean = scores.reduce(0, +) / Double(scores.count)
+    /// NaN is passed over, and stays. Where all would be divided by 0, all become 0.
+    ///
+    /// - Returns: the figures that it has gone by, under the names of GDS.
+    @discardableResult
+    func apply(to scores: Buffer<Double>) -> [(name: String, value: Double)] {
+        guard kind != .none else { return [] }
+        let known = scores.lazy.filter { !$0.isNaN }
+        let least = known.min() ?? .nan
+        let greatest = known.max() ?? .nan
+        let count = Double(known.count)
+        let mean = known.reduce(0, +) / count
         func length(around centre: Double) -> Double {
-            scores.reduce(0) { $0 + ($1 - centre) * ($1 - centre) }.squareRoot()
+            known.reduce(0) { $0 + ($1 - centre) * ($1 - centre) }.squareRoot()
         }
         let (centre, divisor): (Double, Double) =
             switch kind {
@@ -46,13 +53,21 @@ struct Scaler {
             case .max: (0, max(abs(least), abs(greatest)))
             case .mean: (mean, greatest - least)
             case .center: (mean, 1)
-            case .standardScore: (mean, length(around: mean) / Double(scores.count).squareRoot())
-            case .l1Norm: (0, scores.reduce(0) { $0 + abs($1) })
+            case .standardScore: (mean, length(around: mean) / count.squareRoot())
+            case .l1Norm: (0, known.reduce(0) { $0 + abs($1) })
             case .l2Norm: (0, length(around: 0))
             }
-        for node in scores.indices {
+        for node in scores.indices where !scores[node].isNaN {
             let scaled = divisor == 0 ? 0 : (scores[node] - centre) / divisor
             scores[node] = kind == .log ? log(scaled) : scaled
+        }
+        return switch kind {
+        case .none, .log, .l1Norm, .l2Norm: []
+        case .minMax: [("min", least), ("max", greatest)]
+        case .max: [("absMax", divisor)]
+        case .mean: [("min", least), ("max", greatest), ("avg", mean)]
+        case .center: [("avg", mean)]
+        case .standardScore: [("avg", mean), ("std", divisor)]
         }
     }
 }

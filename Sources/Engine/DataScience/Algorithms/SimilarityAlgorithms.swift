@@ -3,7 +3,9 @@ internal import GraphModel
 internal import ProcedureAPI
 
 enum SimilarityAlgorithms {
-    static let all: [Algorithm] = [nodeSimilarity, nearestNeighbours, fastRP]
+    static let all: [Algorithm] = [false, true].flatMap {
+        [nodeSimilarity(isFiltered: $0), nearestNeighbours(isFiltered: $0)]
+    }
 
     private static let pairs: [Field] = Field.list(["node1": .integer, "node2": .integer, "similarity": .float])
     private static let statistics: [Field] = Field.list([
@@ -33,6 +35,33 @@ enum SimilarityAlgorithms {
         }
     }
 
+    /// `sourceNodeFilter` and `targetNodeFilter`.
+    private struct Filters {
+        private let sources: Value?
+        private let targets: Value?
+
+        init(_ options: Configuration, areOffered: Bool) {
+            sources = areOffered ? options.node("sourceNodeFilter") : nil
+            targets = areOffered ? options.node("targetNodeFilter") : nil
+        }
+
+        func resolved(_ run: Run) throws(GraphError) -> PairFilter {
+            var filter = PairFilter()
+            if let sources { filter.sources = try run.marks(sources, in: "sourceNodeFilter") }
+            if let targets { filter.targets = try run.marks(targets, in: "targetNodeFilter") }
+            return filter
+        }
+    }
+
+    private static func algorithm(
+        _ name: String, _ summary: String, isFiltered: Bool, takesWeights: Bool, tells statistics: [Field],
+        _ configure: @escaping Algorithm.Configure
+    ) -> Algorithm {
+        Algorithm(
+            isFiltered ? "\(name).filtered" : name, isFiltered ? "`\(name)` for chosen sources and targets." : summary,
+            makes: .scoredRelationships, takesWeights: takesWeights, streams: pairs, tells: statistics, configure)
+    }
+
     // MARK: By neighbours
 
     private enum NeighbourMetric: String, CaseIterable {
@@ -41,10 +70,14 @@ enum SimilarityAlgorithms {
         case cosine = "COSINE"
     }
 
-    private static let nodeSimilarity: Algorithm = Algorithm(
-        "gds.nodeSimilarity", "For each node, those that share most of its neighbours.", makes: .scoredRelationships,
-        streams: pairs, tells: statistics
-    ) { options, _ throws(GraphError) in
+    private static func nodeSimilarity(isFiltered: Bool) -> Algorithm {
+        algorithm(
+            "gds.nodeSimilarity", "For each node, those that share most of its neighbours.", isFiltered: isFiltered,
+            takesWeights: true, tells: statistics
+        ) { options, _ throws(GraphError) in try byNeighbours(options, Filters(options, areOffered: isFiltered)) }
+    }
+
+    private static func byNeighbours(_ options: Configuration, _ filters: Filters) throws(GraphError) -> Computation {
         var similarity = NodeSimilarity()
         similarity.metric =
             switch try options.choice("similarityMetric", NeighbourMetric.jaccard) {
@@ -58,15 +91,23 @@ enum SimilarityAlgorithms {
         try readLimits(options, into: &similarity)
         let componentOption = options.value("useComponents") ?? .boolean(false)
         let footprint = Footprint(
-            perNode: 64, perRelationship: 24, perNodeAndThread: 16, matches: (similarity.countPerNode, matchByteCount))
+            perNode: 88, perRelationship: 24, perNodeAndThread: 16, matches: (similarity.countPerNode, matchByteCount))
         return Computation(footprint) { run throws(GraphError) in
-            if componentOption != .boolean(false) {
-                run.call.context.warn(
-                    "gds.nodeSimilarity ignores useComponents: it only meets nodes that share a neighbour.")
-            }
+            similarity.filter = try filters.resolved(run)
+            similarity.groups = try groups(by: componentOption, run)
             let outcome = try similarity.run(on: run.topology, run.job)
             run.report("nodesCompared", .count(outcome.comparedCount))
             try give(outcome.matches, run)
+        }
+    }
+
+    /// - Parameter option: true for the weak components, or a node property.
+    private static func groups(by option: Value, _ run: Run) throws(GraphError) -> Buffer<NodeIndex>? {
+        switch option {
+        case .boolean(false): nil
+        case .boolean(true): try WeakComponents().run(on: run.topology, run.job)
+        case .string(let property): try Seeds(property.text, run).leaders
+        default: throw Configuration.wrong("useComponents", "true, false or a node property", option)
         }
     }
 
@@ -102,13 +143,19 @@ enum SimilarityAlgorithms {
         case randomWalk = "RANDOMWALK"
     }
 
-    private static let nearestNeighbours: Algorithm = Algorithm(
-        "gds.knn", "For each node, those with the most similar properties.", makes: .scoredRelationships,
-        takesWeights: false,
-        streams: pairs,
-        tells: statistics
-            + Field.list(["ranIterations": .integer, "didConverge": .boolean, "nodePairsConsidered": .integer])
-    ) { options, _ throws(GraphError) in
+    private static func nearestNeighbours(isFiltered: Bool) -> Algorithm {
+        let rounds = Field.list(["ranIterations": .integer, "didConverge": .boolean, "nodePairsConsidered": .integer])
+        return algorithm(
+            "gds.knn", "For each node, those with the most similar properties.", isFiltered: isFiltered,
+            takesWeights: false, tells: statistics + rounds
+        ) { options, _ throws(GraphError) in
+            // A source always begins with random targets.
+            if isFiltered { _ = try options.boolean("seedTargetNodes", false) }
+            return try byProperties(options, Filters(options, areOffered: isFiltered))
+        }
+    }
+
+    private static func byProperties(_ options: Configuration, _ filters: Filters) throws(GraphError) -> Computation {
         var search = NearestNeighbours()
         search.countPerNode = try options.integer("topK", search.countPerNode, in: 1 ... .max)
         search.sampleRate = try options.number("sampleRate", search.sampleRate)
@@ -121,12 +168,13 @@ enum SimilarityAlgorithms {
         let sampler = try options.choice("initialSampler", Sampler.uniform)
         let properties = try options.required("nodeProperties", options.value).asNamedEntries("nodeProperties")
         let matches = (max(search.countPerNode, NearestNeighbours.workingCountMinimum), matchByteCount)
-        let footprint = Footprint(perNode: 24 + 16 * properties.count, perNodeAndThread: 4, matches: matches)
+        let footprint = Footprint(perNode: 32 + 16 * properties.count, perNodeAndThread: 4, matches: matches)
         return Computation(footprint) { run throws(GraphError) in
             if perturbs || sampler != .uniform {
                 run.call.context.warn(
                     "gds.knn ignores perturbationRate and initialSampler: it begins with uniform samples.")
             }
+            search.filter = try filters.resolved(run)
             let features = try properties.map { name, metric throws(GraphError) in try feature(name, metric, run) }
             let outcome = try search.run(on: features, run.job)
             run.report("nodesCompared", .count(run.nodeCount))
@@ -155,49 +203,5 @@ enum SimilarityAlgorithms {
                 .argumentError,
                 "\(metric.rawValue) cannot compare `\(name)`, whose type is \(type.text): choose DEFAULT")
         }
-    }
-
-    // MARK: Embeddings
-
-    private static let fastRP: Algorithm = Algorithm(
-        "gds.fastRP", "A vector for each node, near to those of nodes with similar surroundings.",
-        streams: Field.list(["nodeId": .integer, "embedding": .list]), tells: Field.list(["nodeCount": .integer])
-    ) { options, _ throws(GraphError) in
-        var embedding = FastRP()
-        embedding.dimension = try options.required("embeddingDimension", options.integer)
-        embedding.iterationWeights = try options.numbers("iterationWeights", embedding.iterationWeights)
-        embedding.selfInfluence = try options.number("nodeSelfInfluence", embedding.selfInfluence)
-        embedding.normalizationStrength = try options.number("normalizationStrength", embedding.normalizationStrength)
-        embedding.propertyRatio = try options.number("propertyRatio", embedding.propertyRatio)
-        embedding.seed = try options.seed("randomSeed")
-        let properties = try options.strings("featureProperties", [])
-        let dimension = max(0, embedding.dimension)
-        let footprint = Footprint(
-            perNode: addSaturating(multiplySaturating(dimension, 16), 48 + 32 * properties.count),
-            fixed: multiplySaturating(dimension, 4 * properties.count))
-        return Computation(footprint) { run throws(GraphError) in
-            embedding.identities = try run.job.buffer(count: run.nodeCount) { run.number(of: NodeIndex($0)) }
-            embedding.features = properties.isEmpty ? nil : try features(properties, run)
-            run.report("nodeCount", .count(run.nodeCount))
-            try run.give(.floatLists(try embedding.run(on: run.topology, run.job)))
-        }
-    }
-
-    /// For each node the numbers of all properties, one after the other.
-    private static func features(_ properties: [String], _ run: Run) throws(GraphError) -> Lists<Double> {
-        let columns = try properties.map { name throws(GraphError) in try run.column(name) }
-        let starts = try run.job.buffer(repeating: 0, count: run.nodeCount + 1)
-        let elements: Buffer<Double> = try run.job.buffer(
-            uninitializedCount: columns.reduce(0) { $0 + $1.elementCount })
-        var count = 0
-        for node in 0..<run.nodeCount {
-            for number in columns.lazy.flatMap({ $0[node].asElements }) {
-                elements[count] = number.asDouble ?? .nan
-                count += 1
-            }
-            starts[node + 1] = count
-            try run.job.step()
-        }
-        return Lists(starts: starts, elements: elements)
     }
 }

@@ -92,10 +92,7 @@ final class Configuration {
     func numbers(_ key: String, _ byDefault: [Double]) throws(GraphError) -> [Double] {
         let elements = value(key)?.asElements ?? byDefault.map(Value.float)
         show(key, .list(elements))
-        return try elements.map { element throws(GraphError) in
-            guard let number = element.asDouble else { throw Self.wrong(key, "a list of numbers", element) }
-            return number
-        }
+        return try Value.list(elements).asNumbers(key)
     }
 
     func boolean(_ key: String, _ byDefault: Bool) throws(GraphError) -> Bool {
@@ -112,8 +109,9 @@ final class Configuration {
     }
 
     /// For something that the call is to make.
-    func newName(_ key: String) throws(GraphError) -> String {
-        let name = try required(key, string)
+    func newName(_ key: String, _ byDefault: String? = nil) throws(GraphError) -> String {
+        let name = try required(key) { key throws(GraphError) in try string(key) ?? byDefault }
+        show(key, .string(name))
         try GraphManifest.requireRoom(forName: name)
         return name
     }
@@ -122,6 +120,14 @@ final class Configuration {
         let strings = try value(key)?.asStrings(key) ?? byDefault
         show(key, .strings(strings))
         return strings
+    }
+
+    /// Those of a statement or a condition. The graph keeps only their names.
+    func parameters() throws(GraphError) -> MapValue {
+        let given = value("parameters") ?? .noOptions
+        guard case .map(let map) = given else { throw Self.wrong("parameters", "a map", given) }
+        show("parameters", .strings(map.entries.map(\.key)))
+        return map
     }
 
     /// Nodes or their ids. A single one stands for a list of it.
@@ -167,6 +173,13 @@ extension Value {
     /// Another value than a list stands for a list of it.
     var asElements: [Value] { if case .list(let list) = self { list.elements } else { [self] } }
 
+    func asNumbers(_ key: String) throws(GraphError) -> [Double] {
+        try asElements.map { element throws(GraphError) in
+            guard let number = element.asDouble else { throw Configuration.wrong(key, "a list of numbers", element) }
+            return number
+        }
+    }
+
     func asStrings(_ key: String) throws(GraphError) -> [String] {
         try asElements.map { element throws(GraphError) in
             guard case .string(let text) = element else {
@@ -177,11 +190,17 @@ extension Value {
     }
 
     /// The entries of a name, of a map by names, or of a list of both. A name alone has null.
-    func asNamedEntries(_ key: String) throws(GraphError) -> [MapEntry] {
+    ///
+    /// - Parameter mayRepeat: whether a name alone may be there again, and then counts once.
+    func asNamedEntries(_ key: String, mayRepeat: Bool = false) throws(GraphError) -> [MapEntry] {
         var entries: [MapEntry] = []
+        var plainNames: Set<CodeUnitKey> = []
         for element in isNull ? [] : asElements {
             switch element {
-            case .string(let text): entries.append((text.text, .null))
+            case .string(let text):
+                if plainNames.insert(CodeUnitKey(text.text)).inserted || !mayRepeat {
+                    entries.append((text.text, .null))
+                }
             case .map(let map): entries += map.entries
             default: throw Configuration.wrong(key, "a string, a map, or a list of these", element)
             }

@@ -6,6 +6,12 @@ internal import Storage
 /// Writes results to the database in batches, each in a transaction of its own unless the statement has one. Nodes that have
 /// been deleted since the projection are passed over.
 final class StoreWriter {
+    enum Product {
+        case nodeProperties
+        case label(String)
+        case relationships(type: String)
+    }
+
     private struct Item {
         let node: NodeID
         /// For a relationship.
@@ -19,17 +25,16 @@ final class StoreWriter {
         "UNWIND $rows AS row WITH row[0] AS a, row[1] AS b, row[2] AS given CREATE (a)-[r:$($type)]->(b) SET r = given"
 
     private let context: any ProcedureContext
-    /// nil for the properties of nodes.
-    private let type: String?
+    private let product: Product
     private var batch: [Item] = []
     private var batchByteCount: Int = 0
     private(set) var entityCount: Int = 0
     private(set) var propertyCount: Int = 0
 
-    init(for graph: GraphManifest, relationshipType: String? = nil, _ call: GraphCall) throws(GraphError) {
+    init(_ product: Product = .nodeProperties, for graph: GraphManifest, _ call: GraphCall) throws(GraphError) {
         try Self.requireStoredNodes(in: graph)
         context = call.context
-        type = relationshipType
+        self.product = product
     }
 
     static func requireStoredNodes(in graph: GraphManifest) throws(GraphError) {
@@ -63,9 +68,10 @@ final class StoreWriter {
     }
 
     private func write(_ items: [Item], _ inside: any ProcedureContext) throws(GraphError) {
-        guard let type else {
+        guard case .relationships(let type) = product else {
             for item in items {
                 try inside.step(1)
+                if case .label(let label) = product { try inside.change([label], false, of: .node(item.node)) }
                 for (key, value) in item.properties { try inside.set(key, value, of: .node(item.node)) }
             }
             return
@@ -78,7 +84,7 @@ final class StoreWriter {
 
     /// A transient error says that nothing was applied, and a driver would make the same relationships again.
     private func afterEarlierBatches(_ error: GraphError) -> GraphError {
-        let noun = type == nil ? "nodes" : "relationships"
+        let noun = if case .relationships = product { "relationships" } else { "nodes" }
         return GraphError(
             error.isRetryable ? .procedureCallFailed : error.code,
             "\(entityCount) \(noun) have been written, and the next batch has failed: \(error.message)")

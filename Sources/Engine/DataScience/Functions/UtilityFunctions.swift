@@ -1,3 +1,4 @@
+internal import GraphAlgorithms
 internal import GraphModel
 internal import ProcedureAPI
 internal import Storage
@@ -12,7 +13,7 @@ enum UtilityFunctions {
         constant("gds.util.infinity", .float(.infinity), .float, "Positive infinity."),
         finiteness("gds.util.isFinite", is: true, "Whether a value is a finite number."),
         finiteness("gds.util.isInfinite", is: false, "Whether a value is infinite, not a number, or null."),
-        asNode, asNodes, nodeProperty, exists,
+        asNode, asNodes, nodeProperty, exists, oneHotEncoding,
     ]
 
     private static func constant(_ name: String, _ value: Value, _ type: SignatureType, _ summary: String)
@@ -53,6 +54,18 @@ enum UtilityFunctions {
         .plain { context, arguments throws(GraphError) in
             let nodes = try arguments.list(0).map { id throws(GraphError) in try node(id, arguments, 0, context) }
             return .list(nodes.compactMap { $0.map(Value.node) })
+        })
+
+    private static let oneHotEncoding: GraphFunction = GraphFunction(
+        "gds.alpha.ml.oneHotEncoding", [.list("availableValues"), .list("selectedValues")], .list, traits: .takesNull,
+        "For each available value 1 if it is selected, and 0 otherwise.",
+        .plain { _, arguments throws(GraphError) in
+            let selected = try arguments.list(1).sorted(by: Value.ascending)
+            let marks = try arguments.list(0).map { value in
+                let place = selected.partitionPoint { !Value.ascending($0, value) }
+                return Value.integer(place < selected.count && !Value.ascending(value, selected[place]) ? 1 : 0)
+            }
+            return .list(marks)
         })
 
     private static let exists: GraphFunction = GraphFunction(

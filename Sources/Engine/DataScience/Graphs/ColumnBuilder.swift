@@ -11,6 +11,9 @@ final class ColumnBuilder {
     private var floats: GrowingBuffer<Double>?
     private var starts: GrowingBuffer<Int>
     private var nodeCount: Int = 0
+    /// The defaults that were whole floats, and were taken as integers.
+    private var narrowedCount: Int = 0
+    private var valueCount: Int = 0
 
     init(_ name: String, _ job: Job) throws(GraphError) {
         self.name = name
@@ -39,9 +42,20 @@ final class ColumnBuilder {
             try append(value)
         }
         nodeCount += 1
+        valueCount += 1
+    }
+
+    /// A default such as 0.0 turns no integers into floats.
+    func setDefault(_ value: Value, of node: Int) throws(GraphError) {
+        guard case .float(let number) = value, let whole = Int32(exactly: number) else {
+            return try set(value, of: node)
+        }
+        narrowedCount += 1
+        try set(.integer(Int64(whole)), of: node)
     }
 
     func finished(nodeCount: Int) throws(GraphError) -> NodeColumn {
+        if narrowedCount > 0, narrowedCount == valueCount { try turnToFloats() }
         if isList == nil { floats = try GrowingBuffer(job) }
         try skip(to: nodeCount)
         guard isList == true else {

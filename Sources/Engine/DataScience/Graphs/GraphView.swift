@@ -53,6 +53,17 @@ struct GraphView: Sendable {
         topology = try whole.topology(nodeCount: nodeCount, weight: selection.weight, job)
     }
 
+    /// - Parameter value: a node or its id.
+    func node(_ value: Value, of graph: NamedGraph, in option: String) throws(GraphError) -> NodeIndex {
+        let index = try graph.index(of: value, in: option)
+        let place = subset?.places[index] ?? index
+        guard place != .none else {
+            throw GraphError(
+                .argumentError, "the node \(graph.nodes.ids[index]) of `\(option)` has none of the nodeLabels")
+        }
+        return place
+    }
+
     /// Beside directed relationships, an undirected one becomes two.
     private static func join(_ sets: [RelationshipSet], weight: String?, places: Buffer<NodeIndex>?, _ job: Job)
         throws(GraphError) -> RelationshipSet

@@ -65,6 +65,18 @@ struct NamedGraph: Sendable {
         return found
     }
 
+    /// How many relationships of some types leave each node.
+    func degrees(of types: [PartForm], _ job: Job) throws(GraphError) -> Buffer<Double> {
+        let degrees = try job.buffer(repeating: 0.0, count: nodes.count)
+        for type in types {
+            _ = try relationships(of: type).forEachDirection(job) { source, _, _ in
+                degrees[source] += 1
+                return true
+            }
+        }
+        return degrees
+    }
+
     /// - Parameter value: a node or its id.
     /// - Parameter option: what has given it, for messages.
     func index(of value: Value, in option: String) throws(GraphError) -> NodeIndex {

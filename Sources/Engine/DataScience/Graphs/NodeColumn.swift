@@ -55,6 +55,26 @@ enum NodeColumn: Sendable {
         }
     }
 
+    /// How many numbers a node has. A missing number counts, and a missing list does not.
+    func width(of node: Int) -> Int {
+        switch self {
+        case .integers, .floats: 1
+        case .integerLists(let lists): lists[node].count
+        case .floatLists(let lists): lists[node].count
+        }
+    }
+
+    /// NaN where it is missing.
+    func number(of node: Int, at place: Int) -> Double {
+        if isMissing(node) { return .nan }
+        return switch self {
+        case .integers(let numbers): Double(numbers[node])
+        case .floats(let numbers): numbers[node]
+        case .integerLists(let lists): Double(lists[node][place])
+        case .floatLists(let lists): lists[node][place]
+        }
+    }
+
     /// Null where it is missing.
     subscript(node: Int) -> Value {
         if isMissing(node) { return .null }

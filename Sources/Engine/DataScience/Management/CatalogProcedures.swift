@@ -70,14 +70,7 @@ enum CatalogProcedures {
     private static func degrees(of manifest: GraphManifest, _ call: GraphCall) throws(GraphError) -> Value {
         let job = call.makeJob()
         let graph = try call.catalog.graph(manifest, for: call.statement.number, job, call.control)
-        let degrees = try job.buffer(repeating: 0.0, count: graph.nodes.count)
-        for type in manifest.parts(.relationships) {
-            _ = try graph.relationships(of: type).forEachDirection(job) { source, _, _ in
-                degrees[source] += 1
-                return true
-            }
-        }
-        return Distribution.degrees.describe(degrees)
+        return Distribution.degrees.describe(try graph.degrees(of: manifest.parts(.relationships), job))
     }
 
     private static func describe(_ manifest: GraphManifest, _ call: GraphCall) -> [Value] {

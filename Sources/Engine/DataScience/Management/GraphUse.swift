@@ -2,7 +2,7 @@ internal import GraphAlgorithms
 internal import GraphModel
 internal import ProcedureAPI
 
-/// A named graph with its data, for a procedure whose first argument is its name.
+/// A named graph with its data, for a procedure that has its name as an argument.
 struct GraphUse {
     let graph: NamedGraph
     let job: Job
@@ -11,11 +11,12 @@ struct GraphUse {
     private let listing: JobList.Listing?
 
     /// - Parameter options: the procedure has read its own.
-    init(_ arguments: Arguments, _ options: Configuration, _ call: GraphCall) throws(GraphError) {
+    /// - Parameter namePlace: of the argument that names the graph.
+    init(_ arguments: Arguments, _ options: Configuration, _ call: GraphCall, namePlace: Int = 0) throws(GraphError) {
         (job, listing) = try call.beginJob(options)
         let owner = try options.string("username")
         try options.finish()
-        graph = try call.graph(try call.manifest(try arguments.string(0), of: owner), job)
+        graph = try call.graph(try call.manifest(try arguments.string(namePlace), of: owner), job)
         self.options = options
     }
 

@@ -56,12 +56,15 @@ enum RelationshipProcedures {
                 let names = isSingle ? [try arguments.string(1)] : try arguments[1].asStrings(noun)
                 let typeNames = try arguments.namesOrAll(2, "relationshipTypes")
                 let chosen = try use.manifest.parts(.relationships, named: typeNames)
-                let owners = chosen.filter { names.allSatisfy($0.relatedNames.has) }
-                let types = typeNames.contains("*") && !owners.isEmpty ? owners : chosen
-                let allColumns = try types.map { type throws(GraphError) in try columns(names, of: type, use) }
-                let keys = names.map { isSingle ? [] : [Value.string($0)] }
+                // With `*`, each type gives those of the properties that it has.
+                let isLenient = typeNames.contains("*") && names.allSatisfy(chosen.flatMap(\.relatedNames).has)
+                let allNames = chosen.map { isLenient ? names.filter($0.relatedNames.has) : names }
+                let allColumns = try zip(chosen, allNames).map { type, names throws(GraphError) in
+                    try columns(names, of: type, use)
+                }
                 try use.job.begin("Streaming", stepCount: use.manifest.relationshipCount)
-                for (type, columns) in zip(types, allColumns) {
+                for (type, (names, columns)) in zip(chosen, zip(allNames, allColumns)) where !names.isEmpty {
+                    let keys = names.map { isSingle ? [] : [Value.string($0)] }
                     let name = Value.string(type.name)
                     let set = use.graph.relationships(of: type)
                     let wantsMore = try set.forEachDirection(use.job) { source, target, place throws(GraphError) in
@@ -96,7 +99,7 @@ enum RelationshipProcedures {
             let type = try use.manifest.part(.relationships, named: try arguments.string(1))
             let names = arguments[2].isNull ? [] : try arguments[2].asStrings(noun).filter { !$0.isEmpty }
             let columns = try columns(names, of: type, use)
-            let writer = try StoreWriter(for: use.manifest, relationshipType: type.name, call)
+            let writer = try StoreWriter(.relationships(type: type.name), for: use.manifest, call)
             try use.job.begin("Writing", stepCount: type.relationshipCount)
             _ = try use.graph.relationships(of: type).forEachDirection(use.job) {
                 source, target, place throws(GraphError) in

@@ -18,10 +18,10 @@ enum SystemProcedures {
     private static let list: GraphProcedure = GraphProcedure(
         "gds.list", [.string("name", "")],
         gives: ["name": .string, "description": .string, "signature": .string, "type": .string],
-        "The procedures and functions of Graph Data Science whose names contain a text."
+        "The procedures and functions of Graph Data Science whose names contain a text, without older names."
     ) { _, arguments throws(GraphError) in
         let wanted = arguments[0].isNull ? "" : try arguments.string(0).lowercased()
-        let procedures = DataScienceLibrary.procedures.map { [$0.name, $0.summary, $0.signature, "procedure"] }
+        let procedures = DataScienceLibrary.current.map { [$0.name, $0.summary, $0.signature, "procedure"] }
         let functions = DataScienceLibrary.functions.map { [$0.name, $0.summary, $0.signature, "function"] }
         return (procedures + functions).filter { wanted.isEmpty || $0[0].lowercased().firstRange(of: wanted) != nil }
             .sorted { $0[0] < $1[0] }.map { $0.map { .string($0) } }

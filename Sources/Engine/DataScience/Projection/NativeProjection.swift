@@ -14,6 +14,8 @@ struct NativeProjection {
         /// In the database. For a relationship, `*` is 1 everywhere.
         let key: String
         let byDefault: Value
+        /// Whether it has the key `default`, which GDS passes over.
+        let hasMisnamedDefault: Bool
         let aggregation: Aggregation
     }
 
@@ -43,14 +45,15 @@ struct NativeProjection {
         let nodeProperties = options.value("nodeProperties") ?? .null
         let relationshipProperties = options.value("relationshipProperties") ?? .null
         validatesRelationships = try options.boolean("validateRelationships", false)
-        labels = try nodes.asNamedEntries("nodeProjection").map { name, details throws(GraphError) in
+        labels = try nodes.asNamedEntries("nodeProjection", mayRepeat: true).map { name, details throws(GraphError) in
             let options = try Self.options(details, of: name, withShortFormOf: "label")
             let stored = try options.string("label") ?? name
             let properties = try Self.properties(options, and: nodeProperties, aggregation: nil)
             try options.finish()
             return Label(name: Self.shown(name), stored: stored == "*" ? nil : stored, properties: properties)
         }
-        types = try relationships.asNamedEntries("relationshipProjection").map { name, details throws(GraphError) in
+        types = try relationships.asNamedEntries("relationshipProjection", mayRepeat: true).map {
+            name, details throws(GraphError) in
             let options = try Self.options(details, of: name, withShortFormOf: "type")
             let stored = try options.string("type") ?? name
             let aggregation = try options.choice("aggregation", Aggregation.default)
@@ -73,6 +76,8 @@ struct NativeProjection {
         options.show("relationshipProjection", relationshipDescription)
     }
 
+    var properties: [Property] { labels.flatMap(\.properties) + types.flatMap(\.properties) }
+
     private static func shown(_ name: String) -> String { name == "*" ? GraphManifest.noName : name }
 
     /// A string stands for a map with that one key.
@@ -93,7 +98,7 @@ struct NativeProjection {
             let own = aggregation == nil ? .default : try options.choice("aggregation", Aggregation.default)
             let property = Property(
                 name: name, key: try options.string("property") ?? name,
-                byDefault: options.value("defaultValue") ?? .null,
+                byDefault: options.value("defaultValue") ?? .null, hasMisnamedDefault: options.value("default") != nil,
                 aggregation: own == .default ? aggregation ?? .default : own)
             try options.finish()
             return property

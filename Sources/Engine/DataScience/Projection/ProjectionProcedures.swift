@@ -22,12 +22,19 @@ enum ProjectionProcedures {
         defer { withExtendedLifetime(listing) {} }
         try options.finish()
         try call.requireFree(name)
+        for property in projection.properties where property.hasMisnamedDefault {
+            call.context.warn("gds.graph.project ignores `default` of `\(property.name)`. Did you mean `defaultValue`?")
+        }
         let parts = try StoreReader(projection, call.context.transaction, job).parts()
         let manifest = try call.create(name, of: parts, configuration: options.asValue, job)
         return [[projection.nodeDescription, projection.relationshipDescription] + summary(of: manifest, stopwatch)]
     }
 
-    private static func summary(of manifest: GraphManifest, _ stopwatch: Stopwatch) -> [Value] {
+    static let summaryFields: [Field] = Field.list([
+        "graphName": .string, "nodeCount": .integer, "relationshipCount": .integer, "projectMillis": .integer,
+    ])
+
+    static func summary(of manifest: GraphManifest, _ stopwatch: Stopwatch) -> [Value] {
         [
             .string(manifest.key.name), .count(manifest.nodeCount), .count(manifest.relationshipCount),
             .count(stopwatch.milliseconds),
@@ -53,7 +60,7 @@ enum ProjectionProcedures {
         let stopwatch = Stopwatch()
         let name = try arguments.string(0)
         let options = try Configuration(arguments[3])
-        let parameters = try parameters(options)
+        let parameters = Dictionary(try options.parameters().entries.map { ($0.key, $0.value) }) { first, _ in first }
         let validates = try options.boolean("validateRelationships", true)
         let (job, listing) = try call.beginJob(options, concurrencyKey: "readConcurrency")
         defer { withExtendedLifetime(listing) {} }
@@ -71,14 +78,6 @@ enum ProjectionProcedures {
         }
         let manifest = try call.create(name, of: try builder.parts(), configuration: options.asValue, job)
         return [[arguments[1], arguments[2]] + summary(of: manifest, stopwatch)]
-    }
-
-    /// The graph keeps only their names.
-    private static func parameters(_ options: Configuration) throws(GraphError) -> [String: Value] {
-        let given = options.value("parameters") ?? .noOptions
-        guard case .map(let map) = given else { throw Configuration.wrong("parameters", "a map", given) }
-        options.show("parameters", .strings(map.entries.map(\.key)))
-        return Dictionary(map.entries.map { ($0.key, $0.value) }) { first, _ in first }
     }
 
     private static func id(_ column: String, in row: MapValue) throws(GraphError) -> Int64 {

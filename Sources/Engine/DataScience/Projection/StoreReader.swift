@@ -145,7 +145,11 @@ struct StoreReader {
                 sources[place].members.removeFirst()
                 if exchange(&isSet, with: true) { continue }
                 let stored = sources[place].key.flatMap { transaction.property($0, ofNode: NodeID(UInt64(ids[node]))) }
-                try builder.set(stored ?? sources[place].byDefault, of: node)
+                if let stored {
+                    try builder.set(stored, of: node)
+                } else {
+                    try builder.setDefault(sources[place].byDefault, of: node)
+                }
             }
             try job.step()
         }
@@ -161,9 +165,11 @@ struct StoreReader {
         let weights = try type.properties.enumerated().map { number, property throws(GraphError) in
             try GraphManifest.requireRoom(forName: property.name, after: number)
             let isCount = property.key == "*"
+            // COUNT passes over a relationship without the property, whatever the default is.
+            let byDefault = property.aggregation == .count ? .null : property.byDefault
             return try WeightReader(
                 name: property.name, key: isCount ? nil : try key(of: property),
-                byDefault: isCount ? .float(1) : property.byDefault, job)
+                byDefault: isCount ? .float(1) : byDefault, job)
         }
         let reader = RowReader(
             type: token, isIncoming: type.orientation == .reverse, validates: projection.validatesRelationships,
