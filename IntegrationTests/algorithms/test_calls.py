@@ -23,14 +23,18 @@ def needs(client, algorithm):
     """The options without which an algorithm does not run, or not the same each time."""
     first, last = client.value("MATCH (a {k: 0}), (b {k: 5}) RETURN [id(a), id(b)]")
     route = {"sourceNode": first, "targetNode": last}
-    if algorithm.startswith("allShortestPaths.") or algorithm in ("bfs", "dfs", "spanningTree"):
+    if algorithm.startswith("allShortestPaths.") or algorithm in ("bfs", "dfs", "spanningTree", "bellmanFord"):
         return {"sourceNode": first}
+    knn = {"nodeProperties": ["size", "tags", {"place": "EUCLIDEAN"}], "topK": 2}
     return {
         "shortestPath.dijkstra": route,
         "shortestPath.astar": route | {"latitudeProperty": "region", "longitudeProperty": "region"},
         "shortestPath.yens": route | {"k": 2},
         "modularity": {"communityProperty": "region"},
-        "knn": {"nodeProperties": ["size", "tags", {"place": "EUCLIDEAN"}], "topK": 2},
+        "conductance": {"communityProperty": "region"},
+        "knn": knn,
+        "knn.filtered": knn | {"sourceNodeFilter": [first, last], "targetNodeFilter": "Town"},
+        "nodeSimilarity.filtered": {"sourceNodeFilter": "Town", "useComponents": True},
         "fastRP": {
             "embeddingDimension": 8,
             "randomSeed": 1,
@@ -39,6 +43,15 @@ def needs(client, algorithm):
         },
         "leiden": {"randomSeed": 1},
         "randomWalk": {"randomSeed": 1},
+        "steinerTree": {"sourceNode": first, "targetNodes": [last]},
+        "kSpanningTree": {"sourceNode": first, "k": 3},
+        "collapsePath": {"pathTemplates": [["ROAD", "ROAD"]]},
+        "influenceMaximization.celf": {"seedSetSize": 2, "randomSeed": 1},
+        "sllpa": {"maxIterations": 5, "randomSeed": 1},
+        "kmeans": {"nodeProperty": "place", "k": 2, "randomSeed": 1, "computeSilhouette": True},
+        "node2vec": {"embeddingDimension": 6, "randomSeed": 1, "walksPerNode": 2},
+        "hashgnn": {"iterations": 2, "embeddingDensity": 2, "generateFeatures": {"dimension": 8, "densityLevel": 2}},
+        "scaleProperties": {"nodeProperties": ["size", "place"], "scaler": "MinMax"},
     }.get(algorithm, {})
 
 
@@ -60,9 +73,9 @@ def test_every_mode_fills_its_columns_and_keeps_the_same_result(towns):
         if (
             "nodePropertiesWritten" in signature
             or makes_relationships
-            and algorithm in ("knn", "nodeSimilarity", "spanningTree")
+            and algorithm.startswith(("knn", "nodeSimilarity", "spanningTree", "steinerTree"))
         ):
-            options[f"{mode}Property"] = key
+            options["authProperty" if algorithm == "hits" else f"{mode}Property"] = key
         (estimate,) = towns.call(f"{name}.estimate", "towns", relationshipTypes=["ROAD"], **options)
         assert estimate["nodeCount"] == 7 and 0 < estimate["bytesMin"] <= estimate["bytesMax"], name
         rows = towns.call(name, "towns", relationshipTypes=["ROAD"], **options)
@@ -70,8 +83,10 @@ def test_every_mode_fills_its_columns_and_keeps_the_same_result(towns):
         if mode == "stream":
             continue
         assert None not in rows[0].values() and rows[0]["configuration"]["relationshipTypes"] == ["ROAD"], name
-        if mode != "write":
+        # That one has no mode to compare with.
+        if mode != "write" or algorithm == "kSpanningTree":
             continue
+        key += "communityIds" if algorithm == "sllpa" else ""
         if makes_relationships:
             kept = towns.rows(
                 "CALL gds.graph.relationships.stream('towns', [$key]) YIELD sourceNodeId, targetNodeId", key=key
@@ -106,10 +121,21 @@ def test_no_algorithm_takes_more_than_its_estimate(client, threads):
         "betweenness": weighted | {"samplingSize": 20},
         "randomWalk": {"walkLength": 3},
         "fastRP": {"embeddingDimension": 16},
+        "node2vec": weighted | {"embeddingDimension": 5, "walkLength": 3, "walksPerNode": 1},
+        "hashgnn": {"iterations": 2, "embeddingDensity": 4, "generateFeatures": {"dimension": 8, "densityLevel": 8}},
+        "scaleProperties": {"nodeProperties": "x", "scaler": "Mean"},
+        "modularityOptimization": seeded,
+        "k1coloring": {},
+        "maxkcut": weighted,
+        "kmeans": {"nodeProperty": "x", "numberOfRestarts": 2, "computeSilhouette": True, "initialSampler": "kmeans++"},
+        "influenceMaximization.celf": {"seedSetSize": 3, "monteCarloSimulations": 10},
     }
     runs = {name: options | {"mutateProperty": "p"} for name, options in runs.items()}
     runs |= {"allShortestPaths.dijkstra": path, "spanningTree": path | scored, "nodeSimilarity": scored}
     runs |= {
+        "bellmanFord": path,
+        "steinerTree": path | scored | {"targetNodes": list(range(1, 50))},
+        "nodeSimilarity.filtered": scored | {"sourceNodeFilter": "L1", "useComponents": "x"},
         "bfs": {"sourceNode": 1, "mutateRelationshipType": "P"},
         "knn": scored | {"nodeProperties": "x", "maxIterations": 2},
     }
@@ -120,6 +146,8 @@ def test_no_algorithm_takes_more_than_its_estimate(client, threads):
             "relationships.drop('g', 'P')" if "mutateRelationshipType" in options else "nodeProperties.drop('g', 'p')"
         )
         client.rows(f"CALL gds.graph.{part}")
+    assert client.call("hits.mutate", "g", concurrency=threads, nodeLabels=["L1"])
+    assert client.call("sllpa.mutate", "g", concurrency=threads, nodeLabels=["L1"], maxIterations=9, minAssociationStrength=0)
 
 
 REFUSALS = {
@@ -140,6 +168,15 @@ REFUSALS = {
     "CALL gds.graph.project('g', 'Village', '*')": "the label `Village` is not found",
     "CALL gds.graph.project('g', 'Island', {ROAD: {orientation: 'UP'}})": "must be one of `NATURAL`",
     "CALL gds.graph.project(' ', '*', '*')": "is no name",
+    "CALL gds.graph.filter('towns', 'towns', '*', '*')": "A graph with name 'towns' already exists",
+    "CALL gds.graph.filter('g', 'towns', 'n.k + 1 > 2', '*')": "`nodeFilter` cannot have what is at its byte",
+    "CALL gds.graph.filter('g', 'towns', 'true RETURN 1', '*')": "expected the end of the expression",
+    "CALL gds.graph.filter('g', 'towns', '*', 'n.length > 2')": "has the variable `n`: write `r`",
+    "CALL gds.graph.filter('g', 'towns', 'n.k > $least', '*')": "give a number for it in `parameters`",
+    "CALL gds.graph.filter('g', 'towns', 'n.place = 1', '*')": "only numbers can be compared",
+    "CALL gds.kmeans.stream('towns', {nodeProperty: 'place', k: 1, seedCentroids: [[1]]})": "1 lists, as k says, of 2",
+    "CALL gds.hits.mutate('towns', {hubProperty: 'size'})": "`size` already exists",
+    "CALL gds.beta.leiden.stream('none')": "Failed to invoke procedure `gds.beta.leiden.stream`",
 }
 
 
@@ -150,7 +187,7 @@ def test_a_refusal_names_its_reason(towns, text):
 
 
 def test_other_errors_keep_their_codes(towns):
-    assert "Martlet lacks this part" in towns.failure("CALL gds.sllpa.stream('towns')").message
+    assert "Martlet lacks this part" in towns.failure("CALL gds.prizeSteinerTree.stream('towns')").message
     assert "did you mean gds.pageRank.stream" in towns.failure("CALL gds.pageRanks.stream('towns')").message
     later = towns.failure("CALL gds.degree.stream('towns') YIELD nodeId RETURN range(1, 2, nodeId * 0)")
     assert later.code == "Neo.ClientError.Statement.ArgumentError"
@@ -274,7 +311,7 @@ def test_no_option_ends_the_server(towns):
         keys = re.findall(r"`(\w+)`", refusal.message.partition("It takes")[2])
         assert "concurrency" in keys
         # These would only take long.
-        keys = [key for key in keys if key not in ("walksPerNode", "maxIterations", "walkLength")]
+        keys = [key for key in keys if key not in ("walksPerNode", "maxIterations", "walkLength", "iterations", "numberOfRestarts")]
         for suffix in chance.choices(["", ".estimate"], [4, 1], k=int(os.environ.get("MARTLET_ROUNDS", 12)) * 5):
             options = needed | {key: chance.choice(ODD_VALUES) for key in chance.sample(keys, chance.randint(1, 2))}
             try:

@@ -35,6 +35,8 @@ def test_users_have_graphs_of_their_own(guarded):
         assert bob.failure("CALL gds.graph.drop('own', true, '', 'ada')").code == FORBIDDEN
         assert ada.call("degree.mutate", "own", mutateProperty="degree")
         assert ada.failure("CALL gds.degree.write('own', {writeProperty: 'degree'})").code == FORBIDDEN
+        assert bob.failure("CALL gds.graph.filter('copy', 'own', '*', '*', {username: 'ada'})").code == FORBIDDEN
+        assert ada.failure("CALL gds.alpha.graph.nodeLabel.write('own', 'L', {nodeFilter: '*'})").code == FORBIDDEN
         assert ["own", "ada"] in admin.rows(
             "CALL gds.graph.list() YIELD graphName, configuration RETURN graphName, configuration.username"
         )
@@ -55,6 +57,8 @@ def test_a_projection_has_only_what_its_user_may_read(guarded):
         assert len(cy.call("degree.stream", "west")) == 3
         admin.rows("DENY TRAVERSE ON HOME GRAPH FOR (n:Town) WHERE n.k = 1 TO west")
         assert "has changed since" in cy.failure("CALL gds.degree.stream('west')").message
+        for derived in ["filter('copy', 'west', '*', '*')", "sample.rwr('copy', 'west')"]:
+            assert "has changed since" in cy.failure(f"CALL gds.graph.{derived}").message
         assert cy.failure("RETURN gds.util.nodeProperty('west', $node, 'size')", node=border).code == FORBIDDEN
         cy.rows("CALL gds.graph.drop('west')")
         assert cy.rows(PROJECT, name="west") == [[2, 1]]

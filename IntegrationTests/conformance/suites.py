@@ -78,5 +78,5 @@ SUITES = {
     "tck": Suite(CASES / "tck/features", tck_over(OverHTTP), HERE / "tck-exceptions.txt", 2688),
     "tck-bolt": Suite(CASES / "tck/features", tck_over(OverBolt), HERE / "tck-exceptions.txt", 2687),
     "cypher5": Suite(CASES / "cypher5/features", cypher5_cases, HERE / "cypher5-exceptions.txt", 995),
-    "gds": Suite(CASES / "gds/examples.json", gds_cases, HERE / "gds-exceptions.txt", 274),
+    "gds": Suite(CASES / "gds/examples.json", gds_cases, HERE / "gds-exceptions.txt", 276),
 }

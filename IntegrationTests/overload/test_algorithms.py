@@ -14,6 +14,10 @@ GREEDY = [
     "CALL gds.fastRP.mutate('g', {embeddingDimension: 128, iterationWeights: [1], mutateProperty: $name})",
     "CALL gds.leiden.stats('g')",
     "CALL gds.nodeSimilarity.stats('g', {topK: 100000})",
+    "CALL gds.node2vec.stream('g', {embeddingDimension: 8192, walksPerNode: 1, walkLength: 2})",
+    "CALL gds.sllpa.stats('g', {maxIterations: 100000})",
+    "CALL gds.influenceMaximization.celf.stats('g', {seedSetSize: 1, monteCarloSimulations: 100000})",
+    "CALL gds.graph.generate($name, 1000000, 1000)",
 ]
 
 
