@@ -289,10 +289,19 @@ extension ExpressionCompiler {
     /// Whether the type of a relationship is each of these.
     private static func hasTypes(_ frame: Frame, _ names: [Int], _ id: RelationshipID) -> Truth {
         guard let record = frame.transaction.relationshipOrDeleted(id) else { return .false }
+        if Value.relationship(id).isVirtual {
+            let type = frame.transaction.name(.relationshipType, record.type)
+            return Truth(names.allSatisfy { codeUnitsEqual(frame.name($0), type) })
+        }
         return Truth(names.allSatisfy { frame.token($0) == record.type })
     }
 
     private static func hasLabels(_ frame: Frame, _ names: [Int], _ node: NodeID) -> Truth {
+        // The store need not know the labels of a virtual node.
+        if Value.node(node).isVirtual {
+            let own = frame.transaction.labels(of: node).map { frame.transaction.name(.label, $0) }
+            return Truth(names.allSatisfy { name in own.contains { codeUnitsEqual($0, frame.name(name)) } })
+        }
         for name in names {
             let token = frame.token(name)
             if token == noToken || !frame.transaction.hasLabel(token, node) { return .false }

@@ -166,7 +166,10 @@ struct VectorEvaluator {
             frame.hitCount &+= ids.count
             return frame.transaction.read(frame.token(key), of: ids, areNodes: areNodes, into: result)
         case .label(let slot, let name):
-            frame.transaction.test(frame.token(name), of: frame.batch.columns[slot.index].ids, into: result)
+            let ids = frame.batch.columns[slot.index].ids
+            // A virtual node may have a label that the store does not know.
+            if frame.token(name) == noToken, ids.contains(where: { Value.node(NodeID($0)).isVirtual }) { return false }
+            frame.transaction.test(frame.token(name), of: ids, into: result)
             return true
         case .ofKind, .reduced, .total: return false
         case .counted(let quantifier, let rounds): return count(quantifier, rounds, frame, into: result)
