@@ -10,17 +10,19 @@ package enum APOCLibrary {
         NeighborProcedures.all, PathProcedures.all, TreeProcedures.all, PeriodicProcedures.all, RefactorProcedures.all,
         SchemaProcedures.all, ScriptProcedures.all, StatisticsProcedures.all, UtilityFunctions.procedures,
         CountProcedures.all, LookupProcedures.all, SequenceFunctions.procedures,
-        [IdentifierFunctions.uuids, SimilarityFunctions.phoneticDelta],
+        [IdentifierFunctions.uuids, SimilarityFunctions.phoneticDelta, XMLProcedures.load],
+        VirtualProcedures.procedures, GraphMapProcedures.all, CloneProcedures.all, RemodelProcedures.all,
     ].flatMap(\.self)
 
     package static let functions: [UserFunction] = [
         CollectionFunctions.all, CypherProcedures.functions, DateFunctions.all.map { $0.adding(.takesShortStrings) },
-        EntityFunctions.all, [Fingerprint.function], JSONFunctions.all, MapFunctions.all,
+        EntityFunctions.all, Fingerprint.functions, JSONFunctions.all, MapFunctions.all,
         (NumberFunctions.all + ExactFunctions.all).map { $0.adding(.takesShortStrings) },
         RegexFunctions.all.map { $0.adding(.splitsStrings) }, SimilarityFunctions.all.map { $0.adding(.splitsStrings) },
         SortFunctions.all, TextFunctions.all, UtilityFunctions.all, CharacterFunctions.all,
         [Collation.function, CountProcedures.nodeCount], IdentifierFunctions.all, MathFunctions.all,
         NeighborhoodFunctions.all, NestedMapFunctions.all, PathFunctions.all, SequenceFunctions.all,
+        VirtualProcedures.functions, [XMLProcedures.parse],
     ].flatMap(\.self)
 
     package static let aggregates: [UserAggregate] = AggregateFunctions.all

@@ -94,6 +94,15 @@ extension ProcedureContext {
         try entities(value, areNodes: true).compactMap { if case .node(let id) = $0 { id } else { nil } }
     }
 
+    /// Each once.
+    func records(_ value: Value) throws(GraphError) -> [RelationshipRecord] {
+        var records: [RelationshipRecord] = []
+        for case .relationship(let id) in try entities(value, areNodes: false).distinct {
+            records.append(try record(id))
+        }
+        return records
+    }
+
     @discardableResult
     func createRelationship(_ type: String, from start: NodeID, to end: NodeID, _ properties: [MapEntry])
         throws(GraphError) -> Value
@@ -141,6 +150,8 @@ extension Value {
         }
         return .map(MapValue(result))
     }
+
+    var isMap: Bool { if case .map = self { true } else { false } }
 
     /// The elements of a list, or the value alone.
     var asList: [Value] { if case .list(let list) = self { list.elements } else { [self] } }

@@ -114,12 +114,14 @@ struct APOCScriptTests {
 
     @Test func noArgumentsMakeAProcedureTrap() throws {
         let groups = [
-            "algo", "atomic", "neighbors", "export", "import", "refactor.rename", "nodes.delete", "coll", "help",
+            "algo", "atomic", "neighbors", "export", "import", "refactor", "nodes", "coll", "help", "create", "graph",
+            "load",
         ]
         let values = [
             "null", "a", "r", "[a]", "[r]", "''", "'n'", "'l'", "'>'", "0", "-1", "9223372036854775807", "0.5", "[]",
             "[null]", "{}",
-            "[{}]", "{batchSize: 0}", "{batchSize: 9223372036854775807}", "{nodes: 1, delim: ''}", "'RETURN 1'",
+            "[{}]", "{batchSize: 0}", "{batchSize: 9223372036854775807}", "{nodes: 1, delim: ''}", "'RETURN 1'", "p",
+            "[p]", "true",
         ]
         var generator = SeededGenerator(seed: 1)
         let listed = try graph.run(
@@ -130,7 +132,7 @@ struct APOCScriptTests {
                 let arguments = (0..<(Int(row[1].text) ?? 0)).compactMap { _ in values.randomElement(using: &generator)
                 }
                 let query =
-                    "CREATE (:Seed) WITH 1 AS x MATCH (a)-[r]->() CALL \(row[0].text)(\(arguments.joined(separator: ", "))) YIELD * RETURN 1"
+                    "CREATE (:Seed) WITH 1 AS x MATCH p = (a)-[r]->() CALL \(row[0].text)(\(arguments.joined(separator: ", "))) YIELD * RETURN 1"
                 if let error = graph.error(query) {
                     #expect(error.code.name.hasPrefix("Neo.ClientError."), "\(query): \(error)")
                 }

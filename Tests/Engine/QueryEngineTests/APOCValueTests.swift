@@ -134,7 +134,7 @@ struct APOCValueTests {
     }
 
     @Test(arguments: [
-        "apoc.convert.fromJsonMap('{a: 1 /* open')", "apoc.json.path('{}', '$[?(@.a)]')",
+        "apoc.convert.fromJsonMap('{a: 1 /* open')", "apoc.json.path('{}', '$[?(@.a ==)]')",
         "apoc.json.path('{}', '$[\"a')",
         "apoc.text.format('%2$s', [1])", "apoc.text.format('%99999999999d', [1])", "apoc.number.format(1, '0#')",
         "apoc.text.replace('a', 'a', '${none}')", "apoc.temporal.format(date(), '[[y]]')",

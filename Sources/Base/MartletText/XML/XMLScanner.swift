@@ -18,6 +18,8 @@ package struct XMLScanner {
     /// The most elements inside one another.
     static let depthMaximum = 64
 
+    /// Whether the names of attributes stay as they are written.
+    package var keepsAttributePrefixes: Bool = false
     private let bytes: [UInt8]
     private var offset = 0
     private var line = 1
@@ -83,7 +85,7 @@ package struct XMLScanner {
             skipSpaces()
             isEmptyElement = skip("/>")
             if isEmptyElement || skip(">") { break }
-            let attribute = try self.name()
+            let attribute = try self.name(keepingPrefix: keepsAttributePrefixes)
             skipSpaces()
             guard skip("=") else { throw fail("the attribute \(attribute) has no value") }
             skipSpaces()
@@ -125,14 +127,14 @@ package struct XMLScanner {
         while offset < bytes.count, Self.isSpace(bytes[offset]) { advance(1) }
     }
 
-    private mutating func name() throws(GraphError) -> String {
+    private mutating func name(keepingPrefix: Bool = false) throws(GraphError) -> String {
         let rest = bytes[offset...]
         let end = rest.firstIndex { Self.isSpace($0) || "=/><\"'&".utf8.contains($0) } ?? rest.endIndex
         let whole = String(decoding: rest[..<end], as: UTF8.self)
         advance(end - offset)
         let local = whole.split(separator: ":", omittingEmptySubsequences: false).last.map(String.init) ?? ""
         if local.isEmpty { throw fail("a name is missing") }
-        return local
+        return keepingPrefix ? whole : local
     }
 
     /// Returns the bytes before `end`, and skips `end` too.

@@ -19,11 +19,6 @@ struct GraphMLImport {
     private let defaultType: String
     private let context: any ProcedureContext
 
-    private static let blockByteCount = 256 << 10
-    /// The text as it grows, and the edges that wait for their nodes.
-    private static let copyCount = 3
-    private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
-
     init(_ options: inout ProcedureOptions, _ context: any ProcedureContext) throws(GraphError) {
         self.context = context
         batchSize = try options.integer("batchSize") ?? 20_000
@@ -36,7 +31,7 @@ struct GraphMLImport {
     func load(_ document: Document, into loader: inout GraphLoader) throws(GraphError) {
         var heldByteCount = 0
         defer { context.release(heldByteCount) }
-        let scanner = XMLScanner(utf8: try text(of: document, &heldByteCount), errorCode: .externalResource)
+        let scanner = XMLScanner(utf8: try document.wholeText(&heldByteCount, context), errorCode: .externalResource)
         var reader = GraphMLReader(scanner, keepsUndeclaredData: true) { try? JSONParser.parse(Array($0.utf8)) }
         // An edge may come before its nodes.
         var waiting: [Edge] = []
@@ -54,25 +49,6 @@ struct GraphMLImport {
                 "\(document.name): an edge goes from \"\(edge.source.prefix(60))\" to \"\(edge.target.prefix(60))\", but the document lacks one of these nodes"
             )
         }
-    }
-
-    private func text(of document: Document, _ heldByteCount: inout Int) throws(GraphError) -> [UInt8] {
-        var text: [UInt8] = []
-        var block = [UInt8](repeating: 0, count: Self.blockByteCount)
-        var count = block.count
-        while count == block.count {
-            count = try block.withUnsafeMutableBufferPointer { buffer throws(GraphError) in
-                try document.read(UnsafeMutableRawBufferPointer(buffer))
-            }
-            heldByteCount += Self.copyCount * count
-            try context.hold(Self.copyCount * count)
-            text += block[..<count]
-        }
-        if text.starts(with: Self.byteOrderMark) { text.removeFirst(Self.byteOrderMark.count) }
-        guard String(validating: text, as: UTF8.self) != nil else {
-            throw GraphError(.externalResource, "\(document.name) is not UTF-8: save the file as UTF-8")
-        }
-        return text
     }
 
     private func addNode(_ read: GraphMLReader.Element, _ reader: GraphMLReader, to loader: inout GraphLoader)

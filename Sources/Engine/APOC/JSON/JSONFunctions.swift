@@ -43,26 +43,38 @@ enum JSONFunctions {
             "apoc.load.json", [.string("urlOrKeyOrBinary"), .string("path", ""), .config], Field.list(["value": .map]),
             .read, "The objects of a JSON or JSON Lines document, from where LOAD CSV may read.",
             .stream { context, arguments, emit throws(GraphError) in
-                let address = try arguments.string(0)
-                let path = try JSONPath(arguments)
-                let failsOnError = try arguments.options(2, context) { options throws(GraphError) in
-                    options.acceptCompression()
-                    return try options.boolean("failOnError") ?? true
-                }
-                let source: Document
-                do throws(GraphError) { source = try Document(at: address, context) } catch {
-                    if failsOnError { throw error }
-                    return
-                }
-                var document = JSONSequence(
-                    read: source.read, name: source.name, splitsArray: path.isRoot, context: context)
-                while let value = try document.next() {
-                    let found = try path.select(in: value, context)
-                    let areMaps = found.asList.allSatisfy { if case .map = $0 { true } else { false } }
-                    for row in areMaps ? found.asList : [.map(["result": found])] where try !emit([row]) { return }
-                }
+                try load(arguments, context, emit) { .map(["result": $0]) }
             }),
+        UserProcedure(
+            "apoc.load.jsonArray", [.string("url"), .string("path", ""), .config], Field.list(["value": .any]), .read,
+            "As `apoc.load.json`, but a value that is no object is given as it is.",
+            .stream { context, arguments, emit throws(GraphError) in try load(arguments, context, emit) { $0 } }),
     ]
+
+    /// - Parameter otherCell: for what is neither a map nor a list of maps.
+    private static func load(
+        _ arguments: Arguments, _ context: any ProcedureContext, _ emit: ([Value]) throws(GraphError) -> Bool,
+        otherCell: (Value) -> Value
+    ) throws(GraphError) {
+        if arguments[0].isNull { return }
+        let address = try arguments.string(0)
+        let path = try JSONPath(arguments)
+        let failsOnError = try arguments.options(2, context) { options throws(GraphError) in
+            options.acceptCompression()
+            return try options.boolean("failOnError") ?? true
+        }
+        let source: Document
+        do throws(GraphError) { source = try Document(at: address, context) } catch {
+            if failsOnError { throw error }
+            return
+        }
+        var document = JSONSequence(read: source.read, name: source.name, splitsArray: path.isRoot, context: context)
+        while let value = try document.next() {
+            let found = try path.select(in: value, context)
+            let cells = found.asList.allSatisfy(\.isMap) ? found.asList : [otherCell(found)]
+            for cell in cells where try !emit([cell]) { return }
+        }
+    }
 
     /// Whether the `pathOptions` ask for a list even where the path finds one value.
     private static func wantsList(_ arguments: Arguments, _ context: any ProcedureContext) throws(GraphError) -> Bool {
@@ -84,7 +96,11 @@ enum JSONFunctions {
             let path = try JSONPath(arguments)
             if text.isEmpty { return .null }
             let document = try parse(text, arguments, context)
-            let value = try path.select(in: document, asList: wantsList(arguments, context), context)
+            // Options that are given replace those of the default.
+            let keepsLeaves = try arguments.strings(2).contains("DEFAULT_PATH_LEAF_TO_NULL")
+            let dropsLeaves = context.answersAsNeo4j && !arguments[2].isNull && !keepsLeaves
+            let value = try path.select(
+                in: document, asList: wantsList(arguments, context), leavesAreNull: !dropsLeaves, context)
             switch (result, value) {
             case (.any, _), (_, .null), (.map, .map), (.list, .list): return value
             default: throw arguments.invalid("the JSON is a \(value.kindName)")

@@ -1,7 +1,8 @@
 internal import GraphModel
 internal import ProcedureAPI
 
-/// JSONPath without filters: `$.items[*].name`, `$["a b"][0, -1]`, `$.items[1:3]`, `$..name`, `$.items.length()`.
+/// JSONPath: `$.items[*].name`, `$["a b"][0, -1]`, `$.items[1:3]`, `$..name`, `$.items.length()`,
+/// `$.items[?(@.price > 5)]`.
 struct JSONPath {
     private enum Selector {
         /// With several names the result is a map of them.
@@ -10,6 +11,8 @@ struct JSONPath {
         case slice(from: Int?, to: Int?)
         case all
         case length
+        /// The elements of a list that pass it, or a map that does.
+        case filter(JSONFilter)
     }
 
     private struct Step {
@@ -22,7 +25,7 @@ struct JSONPath {
             switch selector {
             case .names, .length: !isDeep
             case .indexes(let indexes): !isDeep && indexes.count == 1
-            case .slice, .all: false
+            case .slice, .all, .filter: false
             }
         }
     }
@@ -36,16 +39,26 @@ struct JSONPath {
         let text = arguments[1].isNull ? "" : try arguments.string(1).javaTrimmed
         if text.isEmpty { return }
         let hasRoot = text.unicodeScalars.first == "$"
-        var rest = (hasRoot ? text : "$." + text).unicodeScalars.dropFirst()
+        guard let path = JSONPath(steps: (hasRoot ? text : "$." + text).unicodeScalars.dropFirst(), depth: 0) else {
+            throw arguments.invalid(
+                "a path has only names, indexes, slices, filters, *, .. and length(), unlike \(text.prefix(100))")
+        }
+        self = path
+    }
+
+    /// nil for a malformed one.
+    ///
+    /// - Parameters:
+    ///   - text: what follows the root.
+    ///   - depth: see ``JSONFilter/depthMaximum``.
+    init?(steps text: Substring.UnicodeScalarView, depth: Int) {
+        var rest = text
         while !rest.isEmpty {
             let dots = rest.prefix { $0 == "." }
             rest = rest[dots.endIndex...]
             if rest.isEmpty, dots.count == 1 { break }
-            guard dots.count <= 2, let selector = rest.first == "[" ? Self.bracketed(&rest) : Self.dotted(&rest) else {
-                throw arguments.invalid(
-                    "a path has only names, indexes, slices, *, .. and length(), unlike \(text.prefix(100)): filter with WHERE"
-                )
-            }
+            let selector = rest.first == "[" ? Self.bracketed(&rest, depth: depth) : Self.dotted(&rest)
+            guard dots.count <= 2, let selector else { return nil }
             steps.append(Step(selector: selector, isDeep: dots.count == 2))
         }
     }
@@ -62,8 +75,12 @@ struct JSONPath {
         }
     }
 
-    private static func bracketed(_ rest: inout Substring.UnicodeScalarView) -> Selector? {
-        rest = rest.dropFirst().drop { $0 == " " }
+    private static func bracketed(_ rest: inout Substring.UnicodeScalarView, depth: Int) -> Selector? {
+        rest = rest.dropFirst()
+        if rest.skip("?") {
+            guard rest.skip("("), let filter = JSONFilter.parse(&rest, depth: depth), rest.skip("]") else { return nil }
+            return .filter(filter)
+        }
         if rest.first == "'" || rest.first == "\"" { return quotedNames(&rest).map(Selector.names) }
         guard let end = rest.firstIndex(of: "]") else { return nil }
         let content = String(rest[..<end]).javaTrimmed
@@ -100,26 +117,51 @@ struct JSONPath {
     // MARK: Selecting
 
     /// A path that can find several values gives a list of them; any other one its value, or null.
-    func select(in root: Value, asList: Bool = false, _ context: any ProcedureContext) throws(GraphError) -> Value {
-        var found = [root]
-        for (index, step) in steps.enumerated() {
-            var next: [Value] = []
-            for value in found { try apply(step, to: value, isLast: index == steps.count - 1, into: &next, context) }
-            found = next
-        }
+    ///
+    /// - Parameter leavesAreNull: whether a map gives null for a last name that it lacks.
+    func select(in root: Value, asList: Bool = false, leavesAreNull: Bool = true, _ context: any ProcedureContext)
+        throws(GraphError) -> Value
+    {
+        let found = try findAll(in: root, root: root, leaf: leavesAreNull ? .null : nil, context)
         return asList && !isRoot || !steps.allSatisfy(\.isDefinite) ? .list(found) : found.first ?? .null
     }
 
+    /// The same for an operand of a filter; nil where there is no value.
+    func find(in start: Value, root: Value, _ context: any ProcedureContext) throws(GraphError) -> Value? {
+        let found = try findAll(in: start, root: root, leaf: nil, context)
+        return steps.allSatisfy(\.isDefinite) || found.isEmpty ? found.first : .list(found)
+    }
+
+    private func findAll(in start: Value, root: Value, leaf: Value?, _ context: any ProcedureContext) throws(GraphError)
+        -> [Value]
+    {
+        var found = [start]
+        for (index, step) in steps.enumerated() {
+            let missing = index == steps.count - 1 && !step.isDeep ? leaf : nil
+            var next: [Value] = []
+            for value in found { try apply(step, to: value, root: root, missing: missing, into: &next, context) }
+            found = next
+        }
+        return found
+    }
+
     private func apply(
-        _ step: Step, to value: Value, isLast: Bool, into found: inout [Value], _ context: any ProcedureContext
+        _ step: Step, to value: Value, root: Value, missing: Value?, into found: inout [Value],
+        _ context: any ProcedureContext
     ) throws(GraphError) {
-        let own = Self.matches(of: step.selector, in: value, missing: isLast && !step.isDeep ? .null : nil)
+        var own = Self.matches(of: step.selector, in: value, missing: missing)
+        if case .filter(let filter) = step.selector {
+            // A deep step comes to each map by itself, so it takes none as the element of a list.
+            for candidate in exchange(&own, with: []) where !step.isDeep || candidate.isMap == value.isMap {
+                if try filter.holds(for: candidate, in: root, context) { own.append(candidate) }
+            }
+        }
         found += own
         try context.step(1 + own.count)
         try context.requireRoom(forValueOf: found.count * MemoryLayout<Value>.stride)
         guard step.isDeep else { return }
         for child in Self.matches(of: .all, in: value, missing: nil) {
-            try apply(step, to: child, isLast: isLast, into: &found, context)
+            try apply(step, to: child, root: root, missing: missing, into: &found, context)
         }
     }
 
@@ -127,7 +169,8 @@ struct JSONPath {
     private static func matches(of selector: Selector, in value: Value, missing: Value?) -> [Value] {
         switch (selector, value) {
         case (.all, .map(let map)): return map.entries.map(\.value)
-        case (.all, .list(let list)): return list.elements
+        case (.all, .list(let list)), (.filter, .list(let list)): return list.elements
+        case (.filter, .map): return [value]
         case (.length, .map(let map)): return [.count(map.entries.count)]
         case (.length, .list(let list)): return [.count(list.elements.count)]
         case (.names(let names), .map(let map)):

@@ -60,6 +60,18 @@ enum MergeProcedures {
 }
 
 extension ProcedureContext {
+    /// Returns the first node that was found, or the one that was created.
+    func mergeNode(labels: [String], identity: [MapEntry]) throws(GraphError) -> NodeID {
+        let parameters = mergeParameters(MapValue(identity), onCreate: .null, onMatch: .null)
+        let found = try values(of: .mergeNode(labels: labels, keys: identity.map(\.key)), parameters)
+        guard case .node(let node)? = found.first else {
+            throw GraphError(
+                .forbidden,
+                "the user cannot see a node that it has merged: grant MATCH on \(labels.joined(separator: ", "))")
+        }
+        return node
+    }
+
     /// Returns the relationships that were found, or the one that was created.
     @discardableResult
     func mergeRelationship(

@@ -23,7 +23,9 @@ struct NodeMerger {
         self.context = context
         properties = try PropertyMerger(context, &options)
         mergesRelationships = try options.boolean("mergeRels") ?? false
-        producesLoops = try options.boolean("produceSelfRel") ?? true
+        // APOC reads this option only while it merges relationships.
+        let keepsAllLoops = context.answersAsNeo4j && !mergesRelationships
+        producesLoops = try options.boolean("produceSelfRel") ?? true || keepsAllLoops
         preservesLoops = try options.boolean("preserveExistingSelfRels") ?? true
     }
 

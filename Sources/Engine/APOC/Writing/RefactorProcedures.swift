@@ -20,10 +20,7 @@ enum RefactorProcedures {
             "apoc.refactor.mergeRelationships", [Parameter("rels", .relationships), .config],
             gives: ["rel": .relationship], mode: .write, "Merges relationships between the same nodes into the first."
         ) { context, arguments throws(GraphError) in
-            var records: [RelationshipRecord] = []
-            for case .relationship(let id) in try context.entities(arguments[0], areNodes: false).distinct {
-                records.append(try context.record(id))
-            }
+            let records = try context.records(arguments[0])
             guard Set(records.map { [$0.start, $0.end] }).count <= 1 else {
                 throw arguments.invalid("all relationships must have the same start and end nodes")
             }
