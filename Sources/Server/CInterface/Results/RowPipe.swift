@@ -7,7 +7,7 @@ internal import QueryEngine
 final class RowPipe: Sendable {
     private struct State {
         /// nil once the statement has ended: a result that the caller keeps must not keep a closed database in memory.
-        var database: Database?
+        var running: (control: ExecutionControl, database: Database)?
         var columns: [String]?
         var chunks: [Chunk] = []
         var hasSent: Bool = false
@@ -25,12 +25,10 @@ final class RowPipe: Sendable {
     /// A query that waits looks at its control so often.
     private static let pauseNanoseconds: UInt64 = 50_000_000
 
-    let control: ExecutionControl
     private let state: Monitor<State>
 
     init(_ control: ExecutionControl, in database: Database) {
-        self.control = control
-        state = Monitor(State(database: database))
+        state = Monitor(State(running: (control, database)))
         control.takesVectors = true
     }
 
@@ -40,7 +38,8 @@ final class RowPipe: Sendable {
     var hasSent: Bool { state.withLock { $0.hasSent } }
 
     func send(_ chunk: Chunk, columns: [String]) throws(GraphError) {
-        while let database = state.withLock({ $0.chunks.count >= Self.chunkCountMaximum ? $0.database : nil }) {
+        while let (control, database) = state.withLock({ $0.chunks.count >= Self.chunkCountMaximum ? $0.running : nil })
+        {
             database.whileBlocked {
                 _ = state.wait(untilNanoseconds: monotonicNanoseconds() + Self.pauseNanoseconds) {
                     $0.chunks.count < Self.chunkCountMaximum || control.isCancelled ? true : nil
@@ -58,16 +57,17 @@ final class RowPipe: Sendable {
     func finish(_ outcome: Result<ChunkCollector, GraphError>) {
         state.change { state in
             state.outcome = outcome
-            state.database = nil
+            state.running = nil
         }
     }
 
     // MARK: For the caller
 
-    var isFinished: Bool { state.withLock { $0.outcome != nil } }
+    /// nil once the statement has ended.
+    var control: ExecutionControl? { state.withLock { $0.running?.control } }
 
     func cancel(because reason: GraphError = .cancelled) {
-        control.cancel(because: reason)
+        control?.cancel(because: reason)
         state.change { _ in }
     }
 

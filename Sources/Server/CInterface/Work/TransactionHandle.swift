@@ -76,8 +76,8 @@ final class TransactionHandle: @unchecked Sendable {
             let pipe = try owner.admitted { () throws(GraphError) -> RowPipe? in
                 guard case .writes(let detached) = work.access else { return nil }
                 let control = work.database.makeControl(.init())
-                return owner.start(control, in: work.database) { pipe throws(GraphError) in
-                    _ = try await detached.commit(endedBy: pipe.control)
+                return owner.start(control, in: work.database) { _ throws(GraphError) in
+                    _ = try await detached.commit(endedBy: control)
                     return ChunkCollector(.whole, nil)
                 }
             }
@@ -148,7 +148,7 @@ final class TransactionHandle: @unchecked Sendable {
     private func idleWork() throws(GraphError) -> Work {
         try owner.admitted {}
         if let pipe = lastPipe {
-            guard pipe.isFinished || pipe.control.isCancelled else {
+            guard pipe.control?.isCancelled ?? true else {
                 throw GraphError(.transactionConfined, "a result of this transaction still streams: read it to its end")
             }
             // The engine has rolled back a write transaction whose stream has failed.
