@@ -80,9 +80,8 @@ import Testing
                 differences.append("refused: \(query)")
                 continue
             }
-            // Scores with `~` differ a little. Lucene merges a fuzzy term's clause with an equal one, and of overlapping
-            // matches of a phrase with slop it counts only the narrowest.
-            let hasExactScores = !query.contains("~")
+            // Lucene merges the clause of a fuzzy term with an equal one, so those scores differ a little.
+            let hasExactScores = !query.replacing(#/" ?~/#, with: "").contains("~")
             if Set(found.keys) != Set(expected.keys) {
                 differences.append("hits: \(query)")
             } else if hasExactScores,

@@ -5,7 +5,8 @@ internal import GraphModel
 /// Each word of the phrase has one position of its term chosen. That position less the word's offset is where the phrase would
 /// start, and the window reaches from the least start to the greatest. Then, as for the smallest range over sorted lists:
 ///
-/// 1. If the window is at most `slop` wide, it counts: the less, the wider it is.
+/// 1. If the window is at most `slop` wide, it counts: the less, the wider it is. As in Lucene, only the narrowest counts of
+///    those that one word begins in a row.
 /// 2. The leftmost word takes its next position, since only that can make the window narrower.
 /// 3. Words of one term take its positions in their order, so the next of them gives way if it has that position, and so on.
 ///
@@ -78,14 +79,24 @@ final class PhraseScorer: Scorer {
             words.allSatisfy { word in word.follower.map { words[$0].choice > word.choice } ?? true },
             "words of one term begin at different positions, in their order")
         invariant(heap.allSatisfy { heap[0] <= $0 && $0.start <= greatestStart }, "the window covers every start")
-        var leftmost: HeapEntry
-        repeat {
-            leftmost = leftmostWord()
-            let width = greatestStart - leftmost.start
-            if width <= slop { frequency += 1 / Float(1 + width) }
-        } while advance(word: leftmost.word)
+        var word = leftmostWord().word
+        var narrowest = greatestStart - start(of: word)
+        while true {
+            let displacesFollower = words[word].follower.map { words[$0].choice == words[word].choice + 1 } ?? false
+            guard advance(word: word) else { break }
+            let leftmost = leftmostWord()
+            if displacesFollower || start(of: word) > leftmost.start {
+                countWindow(width: narrowest)
+                word = leftmost.word
+                narrowest = .max
+            }
+            narrowest = min(narrowest, greatestStart - leftmost.start)
+        }
+        countWindow(width: narrowest)
         return frequency > 0
     }
+
+    private func countWindow(width: Int) { if width <= slop { frequency += 1 / Float(1 + width) } }
 
     /// Returns false when a term has too few.
     private func chooseFirstPositions() -> Bool {
