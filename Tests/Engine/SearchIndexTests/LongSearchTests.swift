@@ -105,4 +105,35 @@ import Testing
                 try index.find("\(String(wanted))~\(limit)").keys.sorted() == expected, "\(String(wanted))~\(limit)")
         }
     }
+
+    @Test func fuzzyTermsSkipOnlyWhatCannotMatch() throws {
+        var random = SeededGenerator(seed: 8)
+        // Of one to four bytes, and some with the same first bytes.
+        let letters: [Character] = ["a", "b", "z", "ä", "ö", "語", "誠", "𐌰", "𐌱"]
+        func word() -> [Character] {
+            (0..<Int.random(in: 4...7, using: &random)).map { _ in
+                letters[Int.random(in: letters.indices, using: &random)]
+            }
+        }
+        let texts = Array(Set((0..<3000).map { _ in word() })).sorted { String($0) < String($1) }
+        let index = try SmallIndex("keyword", documents: texts.map { [String($0)] })
+        var foundCount = 0
+        for limit in (0..<100).map({ 1 + $0 % 2 }) {
+            let wanted = word()
+            let expected = texts.indices.filter { distance(wanted, texts[$0]) <= limit }
+            let found = try index.find("\(String(wanted))~\(limit)").keys.sorted()
+            #expect(
+                found.count == min(50, expected.count) && Set(found).isSubset(of: expected),
+                "\(String(wanted))~\(limit)")
+            foundCount += found.count
+        }
+        #expect(foundCount > 300)
+    }
+
+    /// All of these are two edits away, and would score 0 or less.
+    @Test func aShortFuzzyTermKeepsTheLongerOfItsWorstTerms() throws {
+        let pairs = "cdefghij".flatMap { first in "cdefghij".map { "\(first)\($0)" } }
+        let index = try SmallIndex("keyword", documents: (["c"] + pairs).map { [$0] })
+        #expect(try index.find("ab~2").keys.sorted() == Array(1...50))
+    }
 }

@@ -84,7 +84,9 @@ struct RankedSearch {
             )
         }
         do throws(GraphError) {
-            return try TextSearch(query, on: stack, fields: fields, analyzer: analyzer, interruptible: frame)
+            return try TextSearch(
+                query, on: stack, fields: fields, analyzer: analyzer,
+                fuzzyRanking: frame.answersAsNeo4j ? .separate : .blended, interruptible: frame)
         } catch {
             throw [.argumentError, .syntaxError].contains(error.code)
                 ? Self.failure(procedure, error.message, cause: "org.apache.lucene.queryparser.classic.ParseException")

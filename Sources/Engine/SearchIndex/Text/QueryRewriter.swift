@@ -13,11 +13,16 @@ struct QueryRewriter {
     private let fields: [String]
     private let statistics: [FieldStatistics]
     private let analyzer: TextAnalyzer
+    private let fuzzyRanking: FuzzyRanking
     private let interruptible: any Interruptible
     private let meter: WorkMeter
     private var termCount = 0
 
-    init(_ stack: SegmentStack, _ fields: [String], _ analyzer: TextAnalyzer, _ interruptible: any Interruptible) {
+    init(
+        _ stack: SegmentStack, _ fields: [String], _ analyzer: TextAnalyzer, _ fuzzyRanking: FuzzyRanking,
+        _ interruptible: any Interruptible
+    ) {
+        self.fuzzyRanking = fuzzyRanking
         parts = stack.parts.compactMap { live in (live.part as? TextPart).map { ($0, live.deleted) } }
         statistics = fields.indices.map { field in
             stack.parts.reduce(into: FieldStatistics()) {
@@ -108,23 +113,27 @@ struct QueryRewriter {
             terms, offsets: offsets, slop: slop, field: field, ranking(terms.map(\.documentCount), field, boost))
     }
 
-    /// The most similar terms. All count as frequent as the most frequent one, so that a rare misspelling does not win.
+    /// The most similar terms, and among equally similar ones the first in their order. Lucene chooses the same.
     private mutating func fuzzy(_ given: FuzzyTerm, _ field: Int, _ boost: Float) throws(GraphError) -> WeightedQuery {
-        var matcher = EditDistance(from: analyzer.normalized(given.text), atMost: given.editCountMaximum)
+        let automaton = LevenshteinAutomaton(analyzer.normalized(given.text), editCountMaximum: given.editCountMaximum)
+        var finder = SimilarTerms(automaton, meter)
         var similar: [[UInt8]: Float] = [:]
-        for (part, _) in parts {
-            try forEachTerm(of: part, [UInt8(field)]) { number, term in
-                if let similarity = matcher.similarity(term) { similar[Array(part.term(number))] = similarity }
-            }
-        }
-        let best = similar.sorted {
+        for (part, _) in parts { try finder.forEach(in: part, field: field) { similar[Array($0)] = $1 } }
+        let ordered = similar.sorted {
             $0.value == $1.value ? $0.key.lexicographicallyPrecedes($1.key) : $0.value > $1.value
         }
-        .map { (term: lookUp($0), similarity: $1) }.filter { $0.term.documentCount > 0 }.prefix(
-            Self.fuzzyExpansionCount)
+        var best: [(term: WeightedQuery.Term, similarity: Float)] = []
+        for (bytes, similarity) in ordered where best.count < Self.fuzzyExpansionCount {
+            let term = lookUp(bytes)
+            if term.documentCount > 0 { best.append((term, max(0, similarity))) }
+        }
         try count(best.count + 1)
-        let documentCount = best.map(\.term.documentCount).max() ?? 0
-        return Self.any(best.map { .term($0, field: field, ranking([documentCount], field, boost * $1)) })
+        let greatestCount = best.map(\.term.documentCount).max() ?? 0
+        let alternatives = best.map { term, similarity -> WeightedQuery in
+            let documentCount = fuzzyRanking == .blended ? greatestCount : term.documentCount
+            return .term(term, field: field, ranking([documentCount], field, boost * similarity))
+        }
+        return Self.any(alternatives)
     }
 
     private mutating func constant(

@@ -60,6 +60,17 @@ final class TextPart: SegmentPart, @unchecked Sendable {
         return first..<terms[first...].lowerBound { term($0).starts(with: prefix) }
     }
 
+    /// Galloping search for the first term that does not precede the wanted one.
+    func seek(term wanted: [UInt8], in numbers: Range<Int>) -> Int {
+        var low = numbers.lowerBound
+        var step = 1
+        while low + step < numbers.upperBound, term(low + step - 1).lexicographicallyPrecedes(wanted) {
+            low += step
+            step *= 2
+        }
+        return (low..<min(low + step, numbers.upperBound)).lowerBound { term($0).lexicographicallyPrecedes(wanted) }
+    }
+
     func postings(_ number: Int) -> Range<Int> { Int(postingStarts[number])..<Int(postingStarts[number + 1]) }
 
     func postings(of wanted: [UInt8]) -> Range<Int> {

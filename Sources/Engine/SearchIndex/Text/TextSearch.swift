@@ -1,6 +1,14 @@
 package import GraphModel
 internal import LuceneQuery
 
+/// How frequent the terms count that a fuzzy term finds.
+package enum FuzzyRanking: Sendable {
+    /// All as the most frequent one, so that a rare misspelling does not beat the word itself.
+    case blended
+    /// Each as it is, as in Neo4j.
+    case separate
+}
+
 /// A full-text query, prepared for one state of an index.
 package struct TextSearch {
     private let parts: [LivePart]
@@ -12,11 +20,11 @@ package struct TextSearch {
     /// - Parameter fields: the property keys of the index.
     package init(
         _ string: String, on stack: SegmentStack, fields: [String], analyzer: TextAnalyzer,
-        interruptible: any Interruptible
+        fuzzyRanking: FuzzyRanking = .blended, interruptible: any Interruptible
     ) throws(GraphError) {
         parts = stack.parts
         meter = WorkMeter(interruptible)
-        var rewriter = QueryRewriter(stack, fields, analyzer, interruptible)
+        var rewriter = QueryRewriter(stack, fields, analyzer, fuzzyRanking, interruptible)
         let hasTerms = analyzer.version == .one ? nil : analyzer.hasTerms
         let parsed = string == "*" ? .everything : try IndexQuery.parseFullText(string, hasTerms: hasTerms)
         query = try rewriter.rewrite(parsed, boost: 1)
