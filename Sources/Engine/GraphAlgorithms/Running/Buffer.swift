@@ -51,6 +51,18 @@ package struct Buffer<Element: BitwiseCopyable & Sendable>: @unchecked Sendable,
     @inline(__always)
     func prefetch(_ node: NodeIndex) { prefetch(at: Int(node)) }
 
+    /// The same for some in a row. Beyond their first kilobyte the processor follows by itself.
+    @inline(__always)
+    func prefetch(_ range: Range<Int>) {
+        let lineByteCount = 64
+        let byteCount = Swift.min(range.count &* MemoryLayout<Element>.stride, 1024)
+        var offset = 0
+        while offset < byteCount {
+            martlet_prefetch(UnsafeRawPointer(base + range.lowerBound) + offset)
+            offset &+= lineByteCount
+        }
+    }
+
     /// The first elements. They are not copied.
     package func cut(to count: Int) -> Buffer {
         precondition((0...self.count).contains(count))

@@ -57,4 +57,7 @@ package struct Lists<Element: BitwiseCopyable & Sendable>: Sendable {
     package subscript(node: Int) -> UnsafeBufferPointer<Element> {
         UnsafeBufferPointer(elements.stretch(starts[node]..<starts[node + 1]))
     }
+
+    @inline(__always)
+    func prefetch(_ node: Int) { elements.prefetch(starts[node]..<starts[node + 1]) }
 }

@@ -27,6 +27,8 @@ package struct FastRP: Sendable {
     private static let dimensionMaximum: Int = 1 << 16
     /// One in so many random elements is not 0.
     private static let sparsity: Int = 3
+    /// The vectors of so many neighbours are fetched from memory ahead of their turn.
+    private static let lookahead: Int = 3
 
     package init() {}
 
@@ -45,6 +47,11 @@ package struct FastRP: Sendable {
         for weight in iterationWeights {
             try job.forEachChunk(of: nodeCount, size: chunkSize) { [vectors, spare] nodes, _ in
                 for node in nodes {
+                    if node + 1 < nodeCount {
+                        for next in graph.outgoing[node + 1].targets.prefix(Self.lookahead) {
+                            prefetch(vectors, of: next)
+                        }
+                    }
                     average(vectors, over: graph.outgoing[node], into: spare.stretch(places(of: node)))
                     Self.add(spare, to: embeddings, at: places(of: node), length: weight)
                 }
@@ -105,21 +112,40 @@ package struct FastRP: Sendable {
     }
 
     private static func sparseSign(_ random: inout SplitMix) -> Float {
-        switch random.number(below: 2 * sparsity) {
-        case 0: 1
-        case 1: -1
-        default: 0
-        }
+        let drawn = random.number(below: 2 * sparsity)
+        // In integers, so that it takes no branch, which the processor could not predict.
+        return Float((drawn == 0 ? 1 : 0) &- (drawn == 1 ? 1 : 0))
     }
 
     private func average(_ vectors: Buffer<Float>, over row: Row, into mean: UnsafeMutableBufferPointer<Float>) {
         mean.update(repeating: 0)
         let strength = row.strength
-        for entry in row where entry.weight > 0 {
+        for index in row.indices {
+            if index + Self.lookahead < row.count { prefetch(vectors, of: row.targets[index + Self.lookahead]) }
+            let entry = row[index]
+            guard entry.weight > 0 else { continue }
             let share = Float(entry.weight / strength)
             let vector = vectors.stretch(places(of: Int(entry.target)))
             for place in mean.indices { mean[place] += share * vector[place] }
         }
+    }
+
+    @inline(__always)
+    private func prefetch(_ vectors: Buffer<Float>, of node: NodeIndex) { vectors.prefetch(places(of: Int(node))) }
+
+    /// The sum has several lanes, so that no addition waits for the one before.
+    private static func norm(_ vector: UnsafeMutableBufferPointer<Float>) -> Double {
+        typealias Lanes = SIMD8<Float>
+        let blockCount = vector.count / Lanes.scalarCount
+        var sums = SIMD8<Double>.zero
+        for block in 0..<blockCount {
+            let offset = block &* MemoryLayout<Lanes>.size
+            let wide = SIMD8<Double>(
+                UnsafeRawBufferPointer(vector).loadUnaligned(fromByteOffset: offset, as: Lanes.self))
+            sums += wide * wide
+        }
+        let rest = vector[(blockCount * Lanes.scalarCount)...]
+        return rest.reduce(sums.sum()) { $0 + Double($1) * Double($1) }.squareRoot()
     }
 
     private static func add(
@@ -127,7 +153,7 @@ package struct FastRP: Sendable {
     ) {
         if length == 0 { return }
         let vector = vectors.stretch(places)
-        let norm = vector.reduce(0) { $0 + Double($1) * Double($1) }.squareRoot()
+        let norm = norm(vector)
         guard norm > 0 else { return }
         let embedding = embeddings.stretch(places)
         let factor = length / norm

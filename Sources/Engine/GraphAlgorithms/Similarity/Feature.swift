@@ -50,17 +50,43 @@ package struct Feature: Sendable {
         values = .directions(vectors, scales)
     }
 
-    /// 0 where it is not defined.
-    func similarity(_ left: Int, _ right: Int) -> Double {
-        let similarity: Double =
-            switch values {
-            case .numbers(let numbers): 1 / (1 + abs(numbers[left] - numbers[right]))
-            case .sets(let sets, .jaccard): ListSimilarity.jaccard(sets[left], sets[right])
-            case .sets(let sets, .overlap): ListSimilarity.overlap(sets[left], sets[right])
-            case .points(let points): 1 / (1 + ListSimilarity.distance(points[left], points[right]))
-            case .directions(let vectors, let scales):
-                (1 + ListSimilarity.cosine(vectors[left], scales[left], vectors[right], scales[right])) / 2
+    /// Adds the similarity of each other node to its sum: 0 where it is not defined.
+    func addSimilarities(
+        of node: Int, to others: UnsafeBufferPointer<NodeIndex>, into sums: UnsafeMutableBufferPointer<Double>
+    ) {
+        switch values {
+        case .numbers(let numbers):
+            Self.add(
+                others, sums, prefetch: { numbers.prefetch(at: $0) }, { 1 / (1 + abs(numbers[node] - numbers[$0])) })
+        case .sets(let sets, let metric):
+            Self.add(others, sums, prefetch: { sets.prefetch($0) }) { other in
+                metric == .jaccard
+                    ? ListSimilarity.jaccard(sets[node], sets[other]) : ListSimilarity.overlap(sets[node], sets[other])
             }
-        return similarity.isNaN ? 0 : similarity
+        case .points(let points):
+            let own = points[node]
+            Self.add(
+                others, sums, prefetch: { points.prefetch($0) }, { 1 / (1 + ListSimilarity.distance(own, points[$0])) })
+        case .directions(let vectors, let scales):
+            let own = vectors[node]
+            let ownScale = scales[node]
+            Self.add(others, sums, prefetch: { vectors.prefetch($0) }) { other in
+                (1 + ListSimilarity.cosine(own, ownScale, vectors[other], scales[other])) / 2
+            }
+        }
+    }
+
+    @inline(__always)
+    private static func add(
+        _ others: UnsafeBufferPointer<NodeIndex>, _ sums: UnsafeMutableBufferPointer<Double>, prefetch: (Int) -> Void,
+        _ similarity: (Int) -> Double
+    ) {
+        let lookahead = 4
+        for other in others.prefix(lookahead) { prefetch(Int(other)) }
+        for place in others.indices {
+            if place + lookahead < others.count { prefetch(Int(others[place + lookahead])) }
+            let found = similarity(Int(others[place]))
+            sums[place] += found.isNaN ? 0 : found
+        }
     }
 }

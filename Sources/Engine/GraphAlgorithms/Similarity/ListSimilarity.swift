@@ -40,7 +40,8 @@ package enum ListSimilarity {
     private static func product(_ left: Numbers, _ leftCentre: Double, _ right: Numbers, _ rightCentre: Double)
         -> Double
     {
-        sum(
+        if leftCentre == 0, rightCentre == 0 { return sum(left, right, lanes: *, single: *) }
+        return sum(
             left, right, lanes: { ($0 - leftCentre) * ($1 - rightCentre) },
             single: { ($0 - leftCentre) * ($1 - rightCentre) })
     }
@@ -52,8 +53,8 @@ package enum ListSimilarity {
         precondition(left.count == right.count)
         let wholeCount = left.count - left.count % Lanes.scalarCount
         var sums = Lanes.zero
-        for place in stride(from: 0, to: wholeCount, by: Lanes.scalarCount) {
-            let offset = place * MemoryLayout<Double>.stride
+        for block in 0..<wholeCount / Lanes.scalarCount {
+            let offset = block &* MemoryLayout<Lanes>.size
             sums += lanes(
                 UnsafeRawBufferPointer(left).loadUnaligned(fromByteOffset: offset, as: Lanes.self),
                 UnsafeRawBufferPointer(right).loadUnaligned(fromByteOffset: offset, as: Lanes.self))

@@ -76,11 +76,12 @@ package struct NearestNeighbours: Sendable {
         let matches = outcome.matches
         let nodeCount = matches.nodeCount
         try job.begin("Nearest neighbours", stepCount: nodeCount)
-        try job.forEachChunk(of: nodeCount, size: job.chunkSize / 512 + 1) { [filter] nodes, _ in
+        let batches = try job.forEachWorker { () throws(GraphError) in try Candidates(features, matches, job) }
+        try job.forEachChunk(of: nodeCount, size: job.chunkSize / 512 + 1) { [filter] nodes, worker in
+            var candidates = batches[worker]
             for node in nodes where filter.isSource(node) {
-                for other in targets where other != node {
-                    matches.offer(other, score: features.similarity(node, Int(other)), to: node)
-                }
+                for other in targets { candidates.add(other, for: node, if: other != node) }
+                candidates.offerAll(to: node)
             }
         }
         outcome.iterationCount = 1
@@ -118,12 +119,6 @@ package struct NearestNeighbours: Sendable {
             outcome.didConverge =
                 round > 0 && Double(changeCount) <= deltaThreshold * Double(searchingCount * matches.capacity)
         }
-    }
-}
-
-extension [Feature] {
-    fileprivate func similarity(_ left: Int, _ right: Int) -> Double {
-        reduce(0) { $0 + $1.similarity(left, right) } / Double(count)
     }
 }
 
@@ -187,7 +182,8 @@ private struct Samples: Sendable {
 
 /// What one thread needs for step 3.
 private struct Search: Sendable {
-    private let features: [Feature]
+    /// Stays empty: each turn works on a copy.
+    private let noCandidates: Candidates
     private let matches: BestMatches
     private let targets: Buffer<NodeIndex>
     /// For each node, the last one that has met it in this round.
@@ -196,7 +192,7 @@ private struct Search: Sendable {
     private let counts: Buffer<Int>
 
     init(_ features: [Feature], _ matches: BestMatches, _ targets: Buffer<NodeIndex>, _ job: Job) throws(GraphError) {
-        self.features = features
+        noCandidates = try Candidates(features, matches, job)
         self.targets = targets
         self.matches = matches
         metBy = try job.buffer(repeating: .none, count: matches.nodeCount)
@@ -215,13 +211,12 @@ private struct Search: Sendable {
         let own = NodeIndex(node)
         metBy[own] = own
         for match in matches[node] { metBy[match.node] = own }
-        var changeCount = 0
-        var comparisonCount = 0
+        var candidates = noCandidates
+        @inline(__always)
         func meet(_ other: NodeIndex) {
-            if metBy[other] == own { return }
+            let isUnmet = metBy[other] != own
             metBy[other] = own
-            comparisonCount += 1
-            if matches.offer(other, score: features.similarity(node, Int(other)), to: node) { changeCount += 1 }
+            candidates.add(other, for: node, if: isUnmet)
         }
         for member in circles.new[own] {
             meet(member)
@@ -231,7 +226,8 @@ private struct Search: Sendable {
         for member in circles.old[own] { circles.new[member].forEach(meet) }
         var random = SplitMix(seed: seed, stream: UInt64(node))
         for _ in 0..<randomCount { meet(targets[random.number(below: targets.count)]) }
-        counts[0] += changeCount
-        counts[1] += comparisonCount
+        candidates.offerAll(to: node)
+        counts[0] += candidates.changeCount
+        counts[1] += candidates.comparisonCount
     }
 }
