@@ -1,5 +1,8 @@
 """martlet.compatibility=neo4j."""
 
+import itertools
+import random
+
 import neo4j
 import pytest
 from harness import Instance, temporary
@@ -66,3 +69,29 @@ def test_the_log_says_once_that_spring_needs_the_mode(mode, count):
                 driver.execute_query("RETURN 1")
         server.end()
         assert server.log().count("has connected: set martlet.compatibility=neo4j") == count
+
+
+def test_in_the_mode_dijkstra_ranks_all_paths_without_a_repeated_node():
+    draw = random.Random(1)
+    links = [[draw.randrange(7), draw.randrange(7), draw.randrange(4)] for _ in range(24)]
+    ranked = "CALL apoc.algo.dijkstra(a, b, $types, 'w', 1.0, 100000) YIELD path, weight RETURN weight, path"
+    everything = """CALL apoc.algo.allSimplePaths(a, b, $types, 7) YIELD path
+        RETURN reduce(sum = 0.0, r IN relationships(path) | sum + r.w), path"""
+    with (
+        temporary(Instance, {"martlet.compatibility": "neo4j"}) as server,
+        neo4j.GraphDatabase.driver("bolt://" + server.bolt_address) as driver,
+    ):
+        driver.execute_query("UNWIND range(0, 6) AS k CREATE (:N {k: k})")
+        driver.execute_query(
+            "UNWIND $links AS l MATCH (a:N {k: l[0]}), (b:N {k: l[1]}) CREATE (a)-[:R {w: l[2]}]->(b)", links=links
+        )
+
+        def paths(call, types, end):
+            records = driver.execute_query("MATCH (a:N {k: 0}), (b:N {k: $end}) " + call, types=types, end=end).records
+            return [(weight, [link.element_id for link in path.relationships]) for weight, path in records]
+
+        for types, end in itertools.product(["R>", "R"], range(7)):
+            found = paths(ranked, types, end)
+            assert [weight for weight, _ in found] == sorted(weight for weight, _ in found)
+            assert sorted(found) == sorted(paths(everything, types, end))
+        assert len(found) > 20

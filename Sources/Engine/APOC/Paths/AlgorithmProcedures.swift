@@ -6,7 +6,7 @@ internal import Traversal
 
 /// `apoc.algo.*`: what connects some nodes.
 enum AlgorithmProcedures {
-    static let all = [dijkstra, aStar, aStarConfig, allSimplePaths, cover, cycles]
+    static let all = [dijkstra, aStar, aStarConfig, allSimplePaths, cover, cycles, sortByDistance]
 
     private static let route: [Parameter] = [.node("startNode"), .node("endNode"), .string("relTypesAndDirections")]
 
@@ -21,18 +21,23 @@ enum AlgorithmProcedures {
         .stream { context, arguments, emit throws(GraphError) in
             if arguments[0].isNull || arguments[1].isNull { return }
             let defaultWeight = arguments[4].asDouble.flatMap { $0.isNaN ? nil : $0 }
-            let search = GraphAlgorithms.dijkstra(
-                try expander(arguments), costProperty: try arguments.string(3), defaultCost: defaultWeight)
+            let cost = CostEvaluator.property(try arguments.string(3), default: defaultWeight)
+            let expander = try expander(arguments)
+            let start = try arguments.node(0)
+            let end = try arguments.node(1)
             var wanted = try arguments.count(5)
-            if wanted == 0 { return }
-            if wanted > 1 { context.warn("apoc.algo.dijkstra gives several paths only if they are equally cheap.") }
-            try search.forEachPath(
-                from: arguments.node(0), to: arguments.node(1), in: context.transaction,
-                control: context.traversalControl
-            ) { found throws(GraphError) in
+            func take(_ found: WeightedPath) throws(GraphError) -> Bool {
                 wanted -= 1
                 return try emit([.path(found.path), .float(found.weight)]) && wanted > 0
             }
+            if wanted == 0 { return }
+            if wanted > 1, context.answersAsNeo4j {
+                return try RankedPaths(expander, cost: cost).forEachPath(
+                    from: start, to: end, in: context.transaction, control: context.traversalControl, take)
+            }
+            if wanted > 1 { context.warn("apoc.algo.dijkstra gives several paths only if they are equally cheap.") }
+            try GraphAlgorithms.dijkstra(expander, cost: cost).forEachPath(
+                from: start, to: end, in: context.transaction, control: context.traversalControl, take)
         })
 
     /// Where a node lies: in the two properties of these keys, or in the point of the one.
@@ -49,14 +54,18 @@ enum AlgorithmProcedures {
             return degrees.count == 2 ? (degrees[0] * .pi / 180, degrees[1] * .pi / 180) : nil
         }
 
-        /// Along a great circle, by the haversine formula; 0 where a place is missing.
         func metres(from start: NodeID, to end: NodeID, _ transaction: Transaction) -> Double {
             let earthRadius = 6_371_000.0
+            return earthRadius * angle(from: start, to: end, transaction)
+        }
+
+        /// Along a great circle, by the haversine formula; 0 where a place is missing.
+        func angle(from start: NodeID, to end: NodeID, _ transaction: Transaction) -> Double {
             guard let from = place(of: start, transaction), let to = place(of: end, transaction) else { return 0 }
             func haversine(_ angle: Double) -> Double { (1 - cos(angle)) / 2 }
             let narrowing = cos(from.latitude) * cos(to.latitude)
             let sum = haversine(to.latitude - from.latitude) + narrowing * haversine(to.longitude - from.longitude)
-            return sum > 0 ? 2 * earthRadius * asin(min(1, sum).squareRoot()) : 0
+            return sum > 0 ? 2 * asin(min(1, sum).squareRoot()) : 0
         }
     }
 
@@ -94,6 +103,26 @@ enum AlgorithmProcedures {
             return (cost, [try options.string("y") ?? "latitude", try options.string("x") ?? "longitude"])
         }
         return try cheapestPath(cost: cost, PlaceKeys(keys: keys), arguments, context)
+    }
+
+    private static let sortByDistance: UserProcedure = UserProcedure(
+        "apoc.spatial.sortByDistance", [.list("paths")], gives: ["path": .path, "distance": .float],
+        "Paths by their length in kilometres, from the `latitude` and `longitude` of their nodes."
+    ) { context, arguments throws(GraphError) in
+        let places = PlaceKeys(keys: ["latitude", "longitude"])
+        // APOC's earth is a little smaller here: a minute of arc is 1.1515 miles.
+        let kilometresPerRadian = 60 * 1.1515 * 1.609344 * 180 / Double.pi
+        let measured = try arguments.paths(0).map { path throws(GraphError) in
+            try context.step(path.nodes.count)
+            if let lost = path.nodes.first(where: { places.place(of: $0, context.transaction) == nil }) {
+                throw arguments.invalid("node \(lost.rawValue) has no numbers in `latitude` and `longitude`")
+            }
+            let legs = zip(path.nodes, path.nodes.dropFirst()).map {
+                places.angle(from: $0, to: $1, context.transaction)
+            }
+            return (path: path, kilometres: legs.reduce(0, +) * kilometresPerRadian)
+        }
+        return measured.sorted { $0.kilometres < $1.kilometres }.map { [.path($0.path), .float($0.kilometres)] }
     }
 
     private static let cycles: UserProcedure = UserProcedure(

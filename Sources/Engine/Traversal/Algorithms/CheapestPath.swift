@@ -10,6 +10,9 @@ public struct CheapestPath: PathFinder {
     private let expander: PathExpander
     private let cost: CostEvaluator
     private let estimate: EstimateEvaluator?
+    /// What no path may use.
+    var avoidedNodes: Set<UInt64> = []
+    var avoidedRelationships: Set<UInt64> = []
 
     init(_ expander: PathExpander, _ cost: CostEvaluator, estimate: EstimateEvaluator?) {
         self.expander = expander
@@ -57,6 +60,7 @@ public struct CheapestPath: PathFinder {
         var expansion = Expansion()
         var steps = StepCounter()
         var target: Int?
+        let avoidsAny = !avoidedNodes.isEmpty || !avoidedRelationships.isEmpty
         try meet(start, at: 0, toward: end, in: transaction, &known)
         while let (priority, slot) = known.waiting.pop() {
             if let target, priority > known.costs[target] { break }
@@ -73,6 +77,11 @@ public struct CheapestPath: PathFinder {
             for place in expansion.neighbours.indices {
                 if steps.step() { try control.require(known.byteCount) }
                 let relationship = expansion.relationships[place]
+                if avoidsAny,
+                    avoidedRelationships.contains(relationship) || avoidedNodes.contains(expansion.neighbours[place])
+                {
+                    continue
+                }
                 let price =
                     if let stored { stored.float(place) } else {
                         try cost.cost(RelationshipID(relationship), in: transaction)
@@ -127,7 +136,7 @@ public struct CheapestPath: PathFinder {
 }
 
 /// A cost evaluator whose property name has been looked up in the store.
-private struct ResolvedCost {
+struct ResolvedCost {
     private let evaluator: CostEvaluator
     private let token: TokenID?
     private let vector = Vector()
