@@ -48,6 +48,9 @@ package protocol ProcedureContext: Interruptible {
         _ statement: ComposedStatement, _ parameters: [String: Value], mayWrite: Bool,
         take: (MapValue) throws(GraphError) -> Void)
         throws(GraphError)
+    /// Runs `body`, and ends the statements in it when the time is up. Returns whether it came to its end before.
+    func finishes(withinMilliseconds milliseconds: Int, _ body: () throws(GraphError) -> Void) throws(GraphError)
+        -> Bool
     /// The names of a statement's columns. It is not run.
     func columns(of statement: ComposedStatement) throws(GraphError) -> [String]
     /// Runs `body` in a transaction of its own; after a conflict it runs again. Where the statement has a write transaction,

@@ -9,6 +9,8 @@ internal import Synchronization
 public final class ExecutionControl: Sendable, Interruptible {
     private let cancelled = Atomic<Bool>(false)
     private let deadline: UInt64
+    /// When the part of the query that runs must end; see ``finishes(withinMilliseconds:_:)``.
+    private let partDeadline: Atomic<UInt64> = Atomic(.max)
     /// The memory that the query may keep at a time, in bytes. It is estimated.
     var byteCountMaximum: Int { isBrief ? min(ownByteCountMaximum, Self.briefByteCountMaximum) : ownByteCountMaximum }
     private let ownByteCountMaximum: Int
@@ -221,6 +223,30 @@ public final class ExecutionControl: Sendable, Interruptible {
         // First, because whoever hears that the query is long may cancel it.
         checkLong()
         if let error = cancellationError { throw error }
+        let end = partDeadline.load(ordering: .relaxed)
+        if end != .max, monotonicNanoseconds() >= end { throw Self.partIsLate }
+    }
+
+    private static let partIsLate: GraphError = GraphError(.executionLimit, "the time for this part of the query is up")
+
+    /// Runs a part of the query under a time limit of its own. Returns false when that has ended it.
+    func finishes(withinMilliseconds milliseconds: Int, _ body: () throws(GraphError) -> Void) throws(GraphError)
+        -> Bool
+    {
+        let nanosecondsPerMillisecond: UInt64 = 1_000_000
+        // About 35 years, so that the sum cannot overflow.
+        let millisecondsMaximum = 1 << 40
+        let end =
+            monotonicNanoseconds() + UInt64(clamping: min(milliseconds, millisecondsMaximum))
+            * nanosecondsPerMillisecond
+        let outerEnd = partDeadline.load(ordering: .relaxed)
+        partDeadline.store(min(end, outerEnd), ordering: .relaxed)
+        defer { partDeadline.store(outerEnd, ordering: .relaxed) }
+        do throws(GraphError) { try body() } catch {
+            guard error == Self.partIsLate, end <= outerEnd else { throw error }
+            return false
+        }
+        return true
     }
 }
 

@@ -159,6 +159,12 @@ private final class PlainContext: ProcedureContext {
     func columns(of statement: ComposedStatement) throws(GraphError) -> [String] { throw Self.refusal }
     func open(_ address: String) throws(GraphError) -> DocumentBytes { throw Self.refusal }
 
+    func finishes(withinMilliseconds milliseconds: Int, _ body: () throws(GraphError) -> Void) throws(GraphError)
+        -> Bool
+    {
+        throw Self.refusal
+    }
+
     func run(
         _ statement: ComposedStatement, _ parameters: [String: Value], mayWrite: Bool,
         take: (MapValue) throws(GraphError) -> Void

@@ -9,7 +9,7 @@ enum CypherProcedures {
 
     static let all =
         [running("run", .read), running("doIt", .write), running("runWrite", .write), running("runSchema", .schema)]
-        + conditional("", .read) + conditional("do.", .write)
+        + conditional("", .read) + conditional("do.", .write) + [timeboxed]
 
     static let functions = [
         firstValue, firstColumn,
@@ -44,6 +44,29 @@ enum CypherProcedures {
             let call = try Call(arguments.string(0), arguments.map(1))
             return .list(try context.values(of: call.statement, call.parameters, mayWrite: false))
         }
+
+    private static let timeboxed: UserProcedure = UserProcedure(
+        "apoc.cypher.runTimeboxed", statement + [.integer("timeout")], gives: ["value": .map],
+        "The rows that a statement reads within so many milliseconds. A notification says if there would be more."
+    ) { context, arguments throws(GraphError) in
+        if arguments[0].isNull { return [] }
+        let call = try Call(arguments.string(0), arguments.map(1), declaresVariables: false)
+        let milliseconds = try arguments.count(2)
+        var rows: [[Value]] = []
+        var byteCount = 0
+        defer { context.release(byteCount) }
+        let isComplete = try context.finishes(withinMilliseconds: milliseconds) { () throws(GraphError) in
+            try context.run(call.statement, call.parameters, mayWrite: false) { row throws(GraphError) in
+                byteCount += row.byteCount
+                try context.hold(row.byteCount)
+                rows.append([.map(row)])
+            }
+        }
+        if !isComplete {
+            context.warn("\(arguments.name) has ended its statement after \(milliseconds) ms: rows may be missing.")
+        }
+        return rows
+    }
 
     /// A statement, and a map whose entries are both its parameters and its first variables.
     private struct Call {

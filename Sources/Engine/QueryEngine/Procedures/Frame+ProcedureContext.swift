@@ -45,6 +45,12 @@ extension Frame: ProcedureContext {
             try create(.node(Slot(index: 0, holding: .node), labels: labels, properties: .none), properties, batch, 0))
     }
 
+    func finishes(withinMilliseconds milliseconds: Int, _ body: () throws(GraphError) -> Void) throws(GraphError)
+        -> Bool
+    {
+        try control.finishes(withinMilliseconds: milliseconds, body)
+    }
+
     func columns(of statement: ComposedStatement) throws(GraphError) -> [String] {
         try innerStatements.plan(statement, over: transaction, running, extensions, operations).columns
     }
