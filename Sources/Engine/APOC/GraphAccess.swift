@@ -80,10 +80,11 @@ extension ProcedureContext {
             return try list.elements.map { element throws(GraphError) in try entities(element, areNodes: areNodes) }
                 .flatMap(\.self)
         case .integer, .float, .string:
-            guard let id = UInt64(value.asIntegerIfWhole.scalarText),
+            let text = value.asIntegerIfWhole.scalarText
+            guard let id = UInt64(text) ?? ElementID.number(in: text, areNodes ? .node : .relationship),
                 areNodes ? transaction.nodeExists(NodeID(id)) : transaction.relationship(RelationshipID(id)) != nil
             else {
-                throw GraphError(.entityNotFound, "no \(kind) has the id \(value.scalarText.prefix(40))")
+                throw GraphError(.entityNotFound, "no \(kind) has the id \(value.scalarText.prefix(60))")
             }
             return [areNodes ? .node(NodeID(id)) : .relationship(RelationshipID(id))]
         default: throw GraphError(.typeError, "expected a \(kind) or its id, not a value of type \(value.kindName)")
@@ -152,6 +153,14 @@ extension Value {
     }
 
     var isMap: Bool { if case .map = self { true } else { false } }
+
+    /// Whether it is a map, a node or a relationship.
+    var hasProperties: Bool {
+        switch self {
+        case .map, .node, .relationship: true
+        default: false
+        }
+    }
 
     /// The elements of a list, or the value alone.
     var asList: [Value] { if case .list(let list) = self { list.elements } else { [self] } }

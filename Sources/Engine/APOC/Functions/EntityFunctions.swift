@@ -28,13 +28,14 @@ enum EntityFunctions {
             "apoc.any.property", [.any("entity"), .string("key")], .any, traits: .readsEntities,
             "A property of a node or relationship, or the value of a map's key."
         ) { context, arguments throws(GraphError) in
-            arguments[1].isNull
+            arguments[1].isNull || !arguments[0].hasProperties
                 ? .null : try MapValue(context.properties(of: arguments[0]))[arguments.string(1)] ?? .null
         },
         UserFunction(
             "apoc.any.properties", [.any("entity"), .strings("keys", .null)], .map, traits: .readsEntities,
             "All or some properties of an entity or map."
         ) { context, arguments throws(GraphError) in
+            guard arguments[0].hasProperties else { return .null }
             let keys = Set(try arguments.list(1))
             return .map(
                 MapValue(

@@ -167,7 +167,7 @@ enum MapFunctions {
             context, arguments throws(GraphError) in
             var (keys, groups) = ([CodeUnitKey](), [CodeUnitKey: [Value]]())
             var meter = context.makeMeter()
-            for element in try arguments.list(0) {
+            for element in try arguments.list(0) where element.hasProperties && !arguments[1].isNull {
                 defer { context.releaseReads() }
                 guard let value = try MapValue(context.properties(of: element))[arguments.string(1)], !value.isNull
                 else { continue }
