@@ -166,8 +166,8 @@ var targets: [Target] = [
     module(
         "Engine/APOC",
         [
-            "GraphModel", "FileSystem", "JSON", "Cryptography", "MartletText", "MartletTime", "Storage", "Cypher",
-            "Traversal", "ProcedureAPI",
+            "GraphModel", "FileSystem", "JSON", "Gzip", "Cryptography", "MartletText", "MartletTime", "Storage",
+            "Cypher", "Traversal", "ProcedureAPI",
         ]),
     module(
         "Engine/QueryEngine",

@@ -12,6 +12,7 @@ package enum APOCLibrary {
         CountProcedures.all, LookupProcedures.all, SequenceFunctions.procedures,
         [IdentifierFunctions.uuids, SimilarityFunctions.phoneticDelta, XMLProcedures.load],
         VirtualProcedures.procedures, GraphMapProcedures.all, CloneProcedures.all, RemodelProcedures.all,
+        DocumentGraph.procedures, LabelGraph.procedures, [NodeGrouping.procedure, NodeCollapse.procedure],
     ].flatMap(\.self)
 
     package static let functions: [UserFunction] = [
@@ -22,7 +23,8 @@ package enum APOCLibrary {
         SortFunctions.all, TextFunctions.all, UtilityFunctions.all, CharacterFunctions.all,
         [Collation.function, CountProcedures.nodeCount], IdentifierFunctions.all, MathFunctions.all,
         NeighborhoodFunctions.all, NestedMapFunctions.all, PathFunctions.all, SequenceFunctions.all,
-        VirtualProcedures.functions, [XMLProcedures.parse],
+        VirtualProcedures.functions, CompressionFunctions.all,
+        [XMLProcedures.parse, DoubleMetaphone.function, CypherText.function],
     ].flatMap(\.self)
 
     package static let aggregates: [UserAggregate] = AggregateFunctions.all

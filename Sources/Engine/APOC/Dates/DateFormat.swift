@@ -53,6 +53,10 @@ struct DateFormat {
     }
 
     func text(of temporal: Temporal) throws(GraphError) -> String {
+        if name == "rfc_1123_date_time" {
+            let offset = try DatePattern("xx").format(temporal)
+            return try DatePattern("EEE, d MMM yyyy HH:mm:ss ").format(temporal) + (offset == "+0000" ? "GMT" : offset)
+        }
         let isISO = name.hasPrefix("iso_") && Self.namedPatterns[name] == nil
         if let duration = DurationFormat(temporal) {
             guard isISO else { return duration.text(Self.namedPatterns[name]?.filter { $0 != "Z" } ?? written) }

@@ -65,6 +65,28 @@ enum DateFunctions {
             let time = try instant(milliseconds: arguments.integer(0), in: zone(arguments[2]))
             return Int64(try pattern.format(time)).map(Value.integer) ?? .null
         },
+        UserFunction(
+            "apoc.date.fields", [.string("date"), .string("pattern", defaultFormat)], .map, traits: .takesNull,
+            "The fields that a string names, such as `years` and `hours`."
+        ) { _, arguments throws(GraphError) in
+            if arguments[0].isNull { return .noOptions }
+            return try fields(
+                of: arguments.string(0), pattern: arguments[1].isNull ? defaultFormat : arguments.string(1))
+        },
+        UserFunction(
+            "apoc.date.toYears", [.any("value"), format], .float,
+            "Milliseconds as years of 365 days, or a date as 1970 plus such years."
+        ) { _, arguments throws(GraphError) in
+            let millisecondsPerYear = 365 * 86_400_000.0
+            if let milliseconds = arguments[0].asDouble {
+                return .float(milliseconds.rounded(.towardZero) / millisecondsPerYear)
+            }
+            let time = try simpleFormat(arguments, 1).parse(arguments.string(0), in: .utc)
+            return .float(1970 + Double(nanoseconds(of: time) / 1_000_000) / millisecondsPerYear)
+        },
+        UserFunction("apoc.date.systemTimezone", [], .string, "The default zone, which is always UTC.") { _, _ in
+            .string("UTC")
+        },
         UserFunction("apoc.date.currentTimestamp", [], .integer, traits: .volatile, "The milliseconds of this moment.")
         { _, _ in .integer(wallClockMilliseconds()) },
         formatting(
@@ -88,6 +110,28 @@ enum DateFunctions {
             }
             return .string(try DateFormat(arguments.string(1)).textWithOffset(of: temporal.content))
         }
+    }
+
+    private static func fields(of text: String, pattern: String) throws(GraphError) -> Value {
+        let time = try DatePattern(pattern).parse(text, in: .utc)
+        // Every second piece is quoted text.
+        let pieces = pattern.split(separator: "'", omittingEmptySubsequences: false)
+        let letters = Set(pieces.enumerated().filter { $0.offset.isMultiple(of: 2) }.flatMap(\.element))
+        func has(_ alternatives: String) -> Bool { !letters.isDisjoint(with: alternatives) }
+        let isDate = has("yu") && (has("ML") && has("d") || has("D"))
+        let hasHour = has("HkKh")
+        let candidates: [(key: String, letter: String, isNamed: Bool)] = [
+            ("years", "y", has("yu")), ("months", "M", isDate || has("ML")), ("days", "d", isDate || has("d")),
+            ("weekdays", "u", isDate), ("hours", "H", hasHour), ("minutes", "m", hasHour || has("m")),
+            ("seconds", "s", hasHour || has("s")),
+        ]
+        var entries: [MapEntry] = []
+        for (key, letter, isNamed) in candidates where isNamed {
+            let digits = try DatePattern(letter, .simple(currentYear: 1970)).format(time)
+            entries.append((key, Int64(digits).map(Value.integer) ?? .null))
+        }
+        entries.append(("zoneid", .string(has("zV") ? try DatePattern("v").format(time) : "UTC")))
+        return .map(MapValue(entries))
     }
 
     /// An argument in the notation of `SimpleDateFormat`. Null and the empty string mean the default.

@@ -40,43 +40,16 @@ enum CharacterFunctions {
         },
     ]
 
-    private enum Encoding: String, CaseIterable {
-        case utf8 = "UTF-8"
-        case utf16 = "UTF-16"
-        case utf16BigEndian = "UTF-16BE"
-        case utf16LittleEndian = "UTF-16LE"
-        case utf32 = "UTF-32"
-        case latin1 = "ISO-8859-1"
-        case ascii = "US-ASCII"
-    }
-
-    /// A character that the encoding lacks becomes a question mark.
     private static func forEachByte(
         _ arguments: Arguments, _ context: any ProcedureContext, _ body: (UInt8) throws(GraphError) -> Void
     ) throws(GraphError) {
         let text = try arguments.string(0)
         let name = try arguments.string(1)
-        guard let encoding = Encoding(rawValue: name.uppercased()) else {
-            let known = Encoding.allCases.map(\.rawValue).joined(separator: ", ")
+        guard let charset = Charset(rawValue: name.uppercased()) else {
+            let known = Charset.allCases.map(\.rawValue).joined(separator: ", ")
             throw arguments.invalid("the charset '\(name.prefix(40))' is unknown: there are \(known)")
         }
-        func give(_ unit: UInt32, byteCount: Int) throws(GraphError) {
-            for place in (0..<byteCount).reversed() { try body(UInt8(truncatingIfNeeded: unit >> (8 * place))) }
-        }
-        let byteOrderMark: UInt32 = 0xFEFF
-        let questionMark = UInt32(UInt8(ascii: "?"))
-        if encoding == .utf16, !text.isEmpty { try give(byteOrderMark, byteCount: 2) }
-        for scalar in text.unicodeScalars {
-            try context.step(1)
-            switch encoding {
-            case .utf8: for byte in scalar.utf8 { try body(byte) }
-            case .utf16, .utf16BigEndian: for unit in scalar.utf16 { try give(UInt32(unit), byteCount: 2) }
-            case .utf16LittleEndian: for unit in scalar.utf16 { try give(UInt32(unit.byteSwapped), byteCount: 2) }
-            case .utf32: try give(scalar.value, byteCount: 4)
-            case .latin1: try give(scalar.value <= 0xFF ? scalar.value : questionMark, byteCount: 1)
-            case .ascii: try give(scalar.isASCII ? scalar.value : questionMark, byteCount: 1)
-            }
-        }
+        try charset.forEachByte(of: text, context, body)
     }
 
     private static func codeUnit(_ arguments: Arguments) throws(GraphError) -> Int64? {

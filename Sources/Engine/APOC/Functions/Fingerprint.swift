@@ -24,6 +24,14 @@ struct Fingerprint {
             }
             return .string(try fingerprint.digest(of: arguments[0]))
         },
+        UserFunction(
+            "apoc.hashing.fingerprintGraph", [.strings("propertyExcludes", .list([]))], .string,
+            traits: [.takesNull, .searchesGraph, .volatile], "The MD5 digest of the whole graph, whatever its ids are."
+        ) { context, arguments throws(GraphError) in
+            var fingerprint = Fingerprint(context)
+            fingerprint.ofMaps.excluded = Set(try arguments.strings(0).map(CodeUnitKey.init))
+            return .string(try fingerprint.digestOfGraph())
+        },
     ]
 
     /// Which properties count. An empty set of included keys stands for all.
@@ -97,6 +105,34 @@ struct Fingerprint {
     private func digest(of value: Value) throws(GraphError) -> String {
         var bytes: [UInt8] = []
         try append(value, to: &bytes)
+        return try digest(ofBytes: bytes)
+    }
+
+    /// The nodes in the order of their digests. After each come the ends and the digests of the relationships that leave it.
+    private func digestOfGraph() throws(GraphError) -> String {
+        // The text of a digest, its entries in a table and a list, and its copy among the bytes.
+        let digestByteCount = 256
+        var digests: [NodeID: String] = [:]
+        var heldByteCount = 0
+        defer { context.release(heldByteCount) }
+        func held(digestOf entity: Value) throws(GraphError) -> String {
+            heldByteCount += digestByteCount
+            try context.hold(digestByteCount)
+            return try digest(of: entity)
+        }
+        try context.forEachNode { node throws(GraphError) in digests[node] = try held(digestOf: .node(node)) }
+        var bytes: [UInt8] = []
+        for (node, own) in digests.sorted(by: { ($0.value, $0.key.rawValue) < ($1.value, $1.key.rawValue) }) {
+            let leaving = try context.relationships(of: node, .outgoing).map { record throws(GraphError) in
+                try digests[record.end, default: ""] + held(digestOf: .relationship(record.id))
+            }
+            bytes += own.utf8
+            for digests in leaving.sorted() { bytes += digests.utf8 }
+        }
+        return try digest(ofBytes: bytes)
+    }
+
+    private func digest(ofBytes bytes: [UInt8]) throws(GraphError) -> String {
         let digest = Crypto.digest(bytes, named: algorithm)
         if digest.isEmpty {
             throw GraphError(

@@ -40,16 +40,30 @@ enum JSONFunctions {
             return []
         },
         UserProcedure(
-            "apoc.load.json", [.string("urlOrKeyOrBinary"), .string("path", ""), .config], Field.list(["value": .map]),
+            "apoc.load.json", loadParameters, Field.list(["value": .map]),
             .read, "The objects of a JSON or JSON Lines document, from where LOAD CSV may read.",
             .stream { context, arguments, emit throws(GraphError) in
                 try load(arguments, context, emit) { .map(["result": $0]) }
+            }),
+        UserProcedure(
+            "apoc.load.jsonParams",
+            [.string("urlOrKeyOrBinary"), .map("headers"), .string("payload"), .string("path", ""), .config],
+            Field.list(["value": .map]), .read, "As `apoc.load.json`. Headers and a payload are refused.",
+            .stream { context, arguments, emit throws(GraphError) in
+                guard try arguments.map(1).entries.isEmpty, arguments[2].isNull else {
+                    throw arguments.invalid(
+                        "a server sends no headers or payload for a statement: fetch this in your program")
+                }
+                let plain = Arguments(arguments.name, loadParameters, [arguments[0], arguments[3], arguments[4]])
+                try load(plain, context, emit) { .map(["result": $0]) }
             }),
         UserProcedure(
             "apoc.load.jsonArray", [.string("url"), .string("path", ""), .config], Field.list(["value": .any]), .read,
             "As `apoc.load.json`, but a value that is no object is given as it is.",
             .stream { context, arguments, emit throws(GraphError) in try load(arguments, context, emit) { $0 } }),
     ]
+
+    private static let loadParameters: [Parameter] = [.string("urlOrKeyOrBinary"), .string("path", ""), .config]
 
     /// - Parameter otherCell: for what is neither a map nor a list of maps.
     private static func load(

@@ -54,6 +54,8 @@ struct GraphSample {
     /// By label.
     private(set) var labels: [(name: String, items: Items)] = []
 
+    private let part: EntitySet?
+
     /// Relationships of a node whose other ends and properties are looked at.
     private static let relationshipCountMaximum = 1000
     private static let defaultNodeCount = 1000
@@ -61,7 +63,12 @@ struct GraphSample {
     private static let itemByteCount = 800
 
     /// The option `sample` says how many nodes of each label to look at, roughly; all for a negative number.
-    init(_ context: any ProcedureContext, _ options: inout ProcedureOptions) throws(GraphError) {
+    ///
+    /// - Parameter part: what to describe; nil for the whole graph.
+    init(of part: EntitySet? = nil, _ context: any ProcedureContext, _ options: inout ProcedureOptions)
+        throws(GraphError)
+    {
+        self.part = part
         let wanted = try options.integer("sample") ?? Self.defaultNodeCount
         types = context.counts(.relationshipType).map(\.name).map { ($0, Items()) }
         let places = Dictionary(types.enumerated().map { (CodeUnitKey($1.name), $0) }) { a, _ in a }
@@ -70,11 +77,11 @@ struct GraphSample {
         for label in context.counts(.label).map(\.name) {
             guard let token = context.transaction.token(.label, label) else { continue }
             var items = Items()
-            let step = wanted > 0 ? max(1, context.transaction.nodeCount(label: token) / wanted) : 1
+            let step = wanted > 0 && part == nil ? max(1, context.transaction.nodeCount(label: token) / wanted) : 1
             var number = 0
             try context.forEachNode(label: token) { node throws(GraphError) in
                 defer { number += 1 }
-                guard number.isMultiple(of: step) else { return }
+                guard number.isMultiple(of: step), part?.nodes.contains(node) ?? true else { return }
                 addConnections(of: node, label, &items, places, rules, context.transaction)
                 Self.addProperties(
                     context.transaction.properties(ofNode: node), of: label, isOfNode: true, &items, rules,
@@ -96,8 +103,10 @@ struct GraphSample {
         var relationships: ContiguousArray<UInt64> = []
         transaction.expand(node, .outgoing, types: [], neighbours: &neighbours, relationships: &relationships)
         var seen: Set<TokenID> = []
-        for (neighbour, id) in zip(neighbours, relationships).prefix(Self.relationshipCountMaximum) {
+        for (neighbour, id) in zip(neighbours, relationships).prefix(part == nil ? Self.relationshipCountMaximum : .max)
+        {
             let relationship = RelationshipID(id)
+            guard part?.relationships.contains(relationship) ?? true else { continue }
             guard let type = transaction.relationship(relationship)?.type else { continue }
             let name = transaction.name(.relationshipType, type)
             guard let place = places[CodeUnitKey(name)] else { continue }

@@ -7,14 +7,20 @@ enum MetaProcedures {
     static let all: [UserProcedure] = [
         UserProcedure(
             "apoc.meta.data", [Parameter("config", .map, byDefault: .noOptions)],
-            gives: [
-                "label": .string, "property": .string, "count": .integer, "unique": .boolean, "index": .boolean,
-                "existence": .boolean, "type": .string, "array": .boolean, "sample": .list, "left": .integer,
-                "right": .integer, "other": .strings, "otherLabels": .strings, "elementType": .string,
-            ], "The properties and connections of labels and types, from a sample of the nodes."
+            gives: dataFields, "The properties and connections of labels and types, from a sample of the nodes."
         ) { context, arguments throws(GraphError) in
             let sample = try arguments.options(0, context) { options throws(GraphError) in
                 try GraphSample(context, &options)
+            }
+            return (sample.types + sample.labels).flatMap { $0.items.all.map(row) }
+        },
+        UserProcedure(
+            "apoc.meta.data.of", [.any("graph"), .config], gives: dataFields,
+            "As `apoc.meta.data`, for what a statement reads or a value holds."
+        ) { context, arguments throws(GraphError) in
+            let part = try EntitySet(describedBy: arguments[0], context)
+            let sample = try arguments.options(1, context) { options throws(GraphError) in
+                try GraphSample(of: part, context, &options)
             }
             return (sample.types + sample.labels).flatMap { $0.items.all.map(row) }
         },
@@ -37,6 +43,14 @@ enum MetaProcedures {
             "The same as apoc.meta.subGraph."
         ) { context, arguments throws(GraphError) in try subGraph(context, arguments) },
     ]
+
+    private static var dataFields: KeyValuePairs<String, SignatureType> {
+        [
+            "label": .string, "property": .string, "count": .integer, "unique": .boolean, "index": .boolean,
+            "existence": .boolean, "type": .string, "array": .boolean, "sample": .list, "left": .integer,
+            "right": .integer, "other": .strings, "otherLabels": .strings, "elementType": .string,
+        ]
+    }
 
     private static func row(_ item: GraphSample.Item) -> [Value] {
         let count = max(1, item.count)

@@ -45,17 +45,23 @@ struct PropertyMerger {
     /// Deletes an entity and gives its properties to another.
     func absorb(_ source: Value, into target: Value) throws(GraphError) {
         for entity in [source, target] { try context.requireAllProperties(of: entity) }
-        let own = MapValue(try context.properties(of: target))
-        let added = try context.properties(of: source)
-        let byDefault: Rule = if case .node = target { .overwrite } else { .combine }
+        let changes = try changes(of: MapValue(context.properties(of: target)), absorbing: source)
         try context.delete(source)
-        for (key, value) in added {
+        for (key, value) in changes { try context.set(key, value, of: target) }
+    }
+
+    /// What is set among some properties when those of an entity join them.
+    func changes(of own: MapValue, absorbing source: Value) throws(GraphError) -> [MapEntry] {
+        let byDefault: Rule = if case .node = source { .overwrite } else { .combine }
+        var changes: [MapEntry] = []
+        for (key, value) in try context.properties(of: source) {
             switch (own[key], try rule(for: key) ?? byDefault) {
-            case (nil, _), (_, .overwrite), (_, .override): try context.set(key, value, of: target)
+            case (nil, _), (_, .overwrite), (_, .override): changes.append((key, value))
             case (_, .discard): break
-            case (let old?, .combine): try context.set(key, combined(old, value), of: target)
+            case (let old?, .combine): changes.append((key, combined(old, value)))
             }
         }
+        return changes
     }
 
     private func rule(for key: String) throws(GraphError) -> Rule? {
