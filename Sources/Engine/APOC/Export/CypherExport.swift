@@ -3,7 +3,8 @@ internal import Cypher
 internal import GraphModel
 internal import Storage
 
-/// Writes a graph as statements that make it again, as APOC does with `useOptimizations: {type: 'UNWIND_BATCH'}`.
+/// Writes a graph as statements that make it again, as APOC does: one for each batch, or with
+/// `useOptimizations: {type: 'NONE'}` one for each entity.
 ///
 /// Relationships find their nodes by a uniqueness constraint. Nodes without one get a label and a property for that,
 /// which the last statements remove.
@@ -13,19 +14,22 @@ struct CypherExport: GraphExport {
 
     private let graph: ExportedGraph
     private let writer = CypherWriter.apoc
-    /// `CREATE` or `MERGE`.
-    private let verb: String
+    private let merges: Bool
     private let begin: String
     private let commit: String
     private let batchSize: Int
     private let hasOnlySchema: Bool
     private let unwindBatchSize: Int
+    private let optimization: Optimization
     /// The properties by which nodes of a label are found.
     private var identities: [CodeUnitKey: [String]] = [:]
 
     private enum Form: String, CaseIterable { case create, updateAll }
     private enum Shell: String, CaseIterable { case cypherShell = "cypher-shell", neo4jShell = "neo4j-shell", plain }
-    private enum Optimization: String, CaseIterable { case unwindBatch = "UNWIND_BATCH" }
+    private enum Optimization: String, CaseIterable {
+        case unwindBatch = "UNWIND_BATCH"
+        case single = "NONE"
+    }
 
     /// Throws `.argumentError` for options that mean another form of the statements.
     ///
@@ -36,15 +40,15 @@ struct CypherExport: GraphExport {
         self.batchSize = batchSize
         self.hasOnlySchema = hasOnlySchema
         self.graph = graph
-        verb = try options.choice("cypherFormat") == Form.updateAll ? "MERGE" : "CREATE"
+        merges = try options.choice("cypherFormat") == Form.updateAll
         switch try options.choice("format") ?? Shell.cypherShell {
         case .cypherShell: (begin, commit) = (":begin\n", ":commit\n")
         case .neo4jShell: (begin, commit) = ("BEGIN\n", "COMMIT\n")
         case .plain: (begin, commit) = ("", "")
         }
-        unwindBatchSize = try options.inner("useOptimizations") { inner throws(GraphError) in
-            let _: Optimization? = try inner.choice("type")
-            return max(1, try inner.integer("unwindBatchSize") ?? 20)
+        (optimization, unwindBatchSize) = try options.inner("useOptimizations") {
+            inner throws(GraphError) -> (Optimization, Int) in
+            (try inner.choice("type") ?? Optimization.unwindBatch, max(1, try inner.integer("unwindBatchSize") ?? 20))
         }
         for constraint in constraints where constraint.rule.kind != .existence && constraint.rule.entity == .node {
             let text = RuleText(constraint.rule, graph.transaction)
@@ -56,6 +60,8 @@ struct CypherExport: GraphExport {
         }
     }
 
+    private var verb: String { merges ? "MERGE" : "CREATE" }
+
     private var constraints: [Constraint] {
         Constraint.all(in: graph.transaction).filter { graph.includes($0.rule) }
     }
@@ -64,6 +70,7 @@ struct CypherExport: GraphExport {
         if hasOnlySchema { return writeSchema(hasStrangers: false, to: output) }
         var strangerCount = 0
         try graph.forEachNode { if identity(of: $0).label == nil { strangerCount += 1 } }
+        if optimization == .single { return try writeSingly(strangerCount: strangerCount, to: output) }
         writeSchema(hasStrangers: strangerCount > 0, to: output)
         try graph.forEachRun(ofNodes: { nodes throws(GraphError) in
             try writeBatches(grouped(nodes) { nodeGroup($0) }, to: output) { node throws(GraphError) in
@@ -93,6 +100,69 @@ struct CypherExport: GraphExport {
         output.propertyCount += properties.count
         let ends = "start: {\(keys(of: relationship.start))}, end: {\(keys(of: relationship.end))}"
         return "{\(ends), properties:\(writer.map(properties))}"
+    }
+
+    // MARK: A statement for each entity
+
+    private func writeSingly(strangerCount: Int, to output: ExportOutput) throws(GraphError) {
+        // MERGE needs the constraints to find a node. CREATE is faster without.
+        if merges { writeSchema(hasStrangers: strangerCount > 0, to: output) }
+        try graph.forEachRun(ofNodes: { nodes throws(GraphError) in
+            try writeEach(nodes, to: output) { node throws(GraphError) in try statement(for: node, output) }
+        })
+        if !merges { writeSchema(hasStrangers: strangerCount > 0, to: output) }
+        try graph.forEachRun(ofRelationships: { relationships throws(GraphError) in
+            try writeEach(relationships, to: output) { relationship throws(GraphError) in
+                try statement(for: relationship, output)
+            }
+        })
+        writeCleanUp(strangerCount, to: output)
+    }
+
+    private func writeEach<Element>(
+        _ elements: [Element], to output: ExportOutput, _ statement: (Element) throws(GraphError) -> String
+    ) throws(GraphError) {
+        for (index, element) in elements.enumerated() {
+            if index.isMultiple(of: batchSize) { output.write(begin) }
+            output.write(try statement(element) + "\n")
+            if (index + 1).isMultiple(of: batchSize) || index + 1 == elements.count { output.write(commit) }
+            try output.endItem()
+        }
+    }
+
+    private func statement(for node: NodeID, _ output: ExportOutput) throws(GraphError) -> String {
+        let properties = try graph.properties(of: node)
+        output.nodeCount += 1
+        output.propertyCount += properties.count
+        var labels = graph.labels(of: node).map { ":" + writer.name($0) }.joined()
+        if merges {
+            return
+                "MERGE (n:\(pattern(of: node))) SET n += \(writer.map(properties))\(labels.isEmpty ? "" : ", n" + labels);"
+        }
+        var entries = properties.map { writer.entries([$0]) }
+        if identity(of: node).label == nil {
+            labels += ":" + Self.importLabel
+            entries.append("\(Self.importKey):\(node.rawValue)")
+        }
+        return "CREATE (\(labels) {\(entries.joined(separator: ", "))});"
+    }
+
+    private func statement(for relationship: RelationshipRecord, _ output: ExportOutput) throws(GraphError) -> String {
+        let properties = try graph.properties(of: relationship)
+        output.relationshipCount += 1
+        output.propertyCount += properties.count
+        let ends = "MATCH (n1:\(pattern(of: relationship.start))), (n2:\(pattern(of: relationship.end)))"
+        let type = writer.name(graph.type(of: relationship))
+        if properties.isEmpty { return "\(ends) \(verb) (n1)-[r:\(type)]->(n2);" }
+        if merges { return "\(ends) MERGE (n1)-[r:\(type)]->(n2) SET r += \(writer.map(properties));" }
+        return "\(ends) CREATE (n1)-[r:\(type) \(writer.map(properties))]->(n2);"
+    }
+
+    /// `Person{name:"Ann"}`
+    private func pattern(of node: NodeID) -> String {
+        let (label, properties) = identity(of: node)
+        guard let label else { return "\(Self.importLabel){\(Self.importKey):\(node.rawValue)}" }
+        return writer.name(label) + writer.map(properties)
     }
 
     // MARK: The schema

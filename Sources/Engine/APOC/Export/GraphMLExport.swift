@@ -118,6 +118,7 @@ struct GraphMLExport: GraphExport {
         case .list(let list): "[\(list.elements.map(json).joined(separator: ","))]"
         case .bytes(let bytes): "[\(bytes.bytes.map { String(Int8(bitPattern: $0)) }.joined(separator: ","))]"
         case .point(let point): JSONFunctions.text(ofPlain: JSONFunctions.plain(point))
+        case .temporal: value.javaText
         default: value.scalarText
         }
     }

@@ -28,6 +28,7 @@ struct CSVImport {
     private let skippedRowCount: Int
     private let skipsDuplicates: Bool
     private let skipsBlankStrings: Bool
+    private let skipsEmptyLists: Bool
     private let texts: ImportTextReader
     private let context: any ProcedureContext
 
@@ -44,6 +45,7 @@ struct CSVImport {
         skippedRowCount = max(1, try options.integer("skipLines") ?? 1) - 1
         skipsDuplicates = try options.boolean("ignoreDuplicateNodes") ?? false
         skipsBlankStrings = try options.boolean("ignoreBlankString") ?? false
+        skipsEmptyLists = try options.boolean("ignoreEmptyCellArray") ?? !context.answersAsNeo4j
         if let quote = try options.character("quotationCharacter"), quote != "\"" {
             throw options.invalid("quotationCharacter", "can only be the double quote: `martlet import` takes others")
         }
@@ -137,9 +139,12 @@ struct CSVImport {
         case .ignore: break
         case .property:
             guard let value = try texts.value(of: text, in: column) else { return }
-            // As in APOC, an empty field is an empty string, but no empty list.
             if case .string = value, skipsBlankStrings, text.javaTrimmed.isEmpty { return }
-            if case .list = value, field.isNull { return }
+            if case .list = value, field.isNull {
+                // As in APOC, an empty field is one empty string, whatever the type of the list.
+                if !skipsEmptyLists { row.properties.append((column.name, .strings([""]))) }
+                return
+            }
             row.properties.append((column.name, value))
         }
     }

@@ -78,6 +78,8 @@ struct BatchJob {
         for first in stride(from: 0, to: rows.count, by: batchSize) {
             try commit(Array(rows[first...].prefix(batchSize)))
         }
+        // APOC commits an empty batch when there are no rows.
+        if batches.total == 0, context.answersAsNeo4j { batches.committed = 1 }
     }
 
     private mutating func commit(_ rows: [MapValue]) throws(GraphError) {
