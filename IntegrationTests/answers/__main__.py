@@ -25,7 +25,10 @@ from replay import replay
 
 WIDTH = 400
 # What martlet.compatibility=neo4j is held to. There it does not count how Martlet treats what Neo4j refuses.
-RECORDINGS_OF_MODE: list[str] = ["values-*", "clauses-*", "schema-*", "cypher25-*", "java*", "http", "bolt"]
+RECORDINGS_OF_MODE: list[str] = [
+    *["values-*", "clauses-*", "schema-*", "cypher25-*", "java*", "http", "bolt"],
+    *["apoc-*", "gds-*", "search-*"],
+]
 KINDS_OF_REFUSALS: set[str] = {"lenient", "code"}
 
 

@@ -61,6 +61,7 @@ def swift(name: str, *arguments: str, variables: dict[str, str] = SHORT) -> Grou
 RECORDINGS_THAT_NEED_MODE: list[str] = [
     *["clauses-writ*", "clauses-25", "cypher25-functions", "schema-*", "values-habits", "values-syntax"],
     *["java-*", "javascript-habits", "http", "bolt"],
+    *["apoc-import", "apoc-path", "apoc-refactor", "apoc-write", "gds-centrality", "search-syntax"],
 ]
 
 
