@@ -147,7 +147,9 @@ def test_no_algorithm_takes_more_than_its_estimate(client, threads):
         )
         client.rows(f"CALL gds.graph.{part}")
     assert client.call("hits.mutate", "g", concurrency=threads, nodeLabels=["L1"])
-    assert client.call("sllpa.mutate", "g", concurrency=threads, nodeLabels=["L1"], maxIterations=9, minAssociationStrength=0)
+    assert client.call(
+        "sllpa.mutate", "g", concurrency=threads, nodeLabels=["L1"], maxIterations=9, minAssociationStrength=0
+    )
 
 
 REFUSALS = {
@@ -311,7 +313,11 @@ def test_no_option_ends_the_server(towns):
         keys = re.findall(r"`(\w+)`", refusal.message.partition("It takes")[2])
         assert "concurrency" in keys
         # These would only take long.
-        keys = [key for key in keys if key not in ("walksPerNode", "maxIterations", "walkLength", "iterations", "numberOfRestarts")]
+        keys = [
+            key
+            for key in keys
+            if key not in ("walksPerNode", "maxIterations", "walkLength", "iterations", "numberOfRestarts")
+        ]
         for suffix in chance.choices(["", ".estimate"], [4, 1], k=int(os.environ.get("MARTLET_ROUNDS", 12)) * 5):
             options = needed | {key: chance.choice(ODD_VALUES) for key in chance.sample(keys, chance.randint(1, 2))}
             try:

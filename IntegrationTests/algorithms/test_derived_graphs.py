@@ -75,5 +75,7 @@ def test_negative_cycles_are_streamed_and_written_only_on_request(towns):
     (cycle,) = towns.call("bellmanFord.stream", "g", **options)
     assert cycle["isNegativeCycle"] and cycle["totalCost"] == -9 and len(cycle["route"]) == 3
     for count in [0, 1]:
-        (row,) = towns.call("bellmanFord.write", "g", writeRelationshipType="C", writeNegativeCycles=count > 0, **options)
+        (row,) = towns.call(
+            "bellmanFord.write", "g", writeRelationshipType="C", writeNegativeCycles=count > 0, **options
+        )
         assert row["containsNegativeCycle"] and row["relationshipsWritten"] == count

@@ -41,7 +41,9 @@ def test_xml_resolves_no_entity_and_leaves_the_import_directory_nowhere(session,
         session.run("RETURN apoc.xml.parse($text)", text="<a>" * 100_000).consume()
 
 
-SHOP = json.dumps({"least": 5, "items": [{"n": "pen", "p": 2, "t": ["a"]}, {"n": "a]b", "p": 7.5, "t": []}, {"n": "Pad"}]})
+SHOP = json.dumps(
+    {"least": 5, "items": [{"n": "pen", "p": 2, "t": ["a"]}, {"n": "a]b", "p": 7.5, "t": []}, {"n": "Pad"}]}
+)
 FILTERS = {
     "$.items[?(@.p > $.least)].n": ["a]b"],
     "$.items[?(!(@.p) || @.n == 'a]b')].n": ["a]b", "Pad"],
@@ -60,7 +62,9 @@ def test_a_json_path_filters(session, path):
 
 def test_a_damaged_path_is_read_or_refused(session):
     chance = random.Random(1)
-    calls = [("apoc.json.path", SHOP, path) for path in FILTERS] + [("apoc.xml.parse", "<a><b k='x'/></a>", "//a/b[@k='x'][1]/@k")]
+    calls = [("apoc.json.path", SHOP, path) for path in FILTERS] + [
+        ("apoc.xml.parse", "<a><b k='x'/></a>", "//a/b[@k='x'][1]/@k")
+    ]
     cases = [("apoc.json.path", SHOP, "$" + opening * 50_000) for opening in ["[?(@", "[?((", "[?(!"]]
     for function, text, path in calls * 40:
         place = chance.randrange(len(path))

@@ -28,7 +28,9 @@ def test_a_driver_gets_them_beside_stored_ones(seen):
 def test_http_gets_them(seen, server):
     status, text = server.connect().ask("/db/neo4j/query/v2", {"statement": PAIR + "RETURN v, r"})
     ((node, link),) = json.loads(text)["data"]["values"]
-    assert status == 202 and node["properties"]["m"] == {"k": [1, "a"]} and link["endNodeElementId"] == node["elementId"]
+    assert (
+        status == 202 and node["properties"]["m"] == {"k": [1, "a"]} and link["endNodeElementId"] == node["elementId"]
+    )
 
 
 def test_cypher_reads_them(seen):
@@ -38,7 +40,9 @@ def test_cypher_reads_them(seen):
     for label in ["Seen", "Never"]:
         text = many.replace("Seen", label) + " RETURN count(DISTINCT v), sum(v.k)"
         assert seen.run(text).values() == [[2500, 2500 * 2501]]
-    yielded = "CALL apoc.create.vNodes(['Never'], [k IN range(1, 5000) | {k: k}]) YIELD node WHERE node:Never AND node.k > 10"
+    yielded = (
+        "CALL apoc.create.vNodes(['Never'], [k IN range(1, 5000) | {k: k}]) YIELD node WHERE node:Never AND node.k > 10"
+    )
     assert seen.run(yielded + " RETURN count(*)").value() == [4990]
 
 
@@ -76,7 +80,9 @@ def test_they_are_not_nested_and_count_against_the_memory(seen):
     with pytest.raises(ClientError, match="give its id"):
         seen.run(PAIR + "RETURN apoc.create.vNode([], {inner: [{node: v}]})").consume()
     with pytest.raises(Exception, match="memory"):
-        seen.run("UNWIND range(1, 1000000) AS k RETURN count(apoc.create.vNode([], {s: $s}))", s="x" * 100_000).consume()
+        seen.run(
+            "UNWIND range(1, 1000000) AS k RETURN count(apoc.create.vNode([], {s: $s}))", s="x" * 100_000
+        ).consume()
 
 
 def test_a_copy_has_only_what_its_user_may_read(seen, server):
