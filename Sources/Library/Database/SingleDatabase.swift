@@ -32,7 +32,8 @@ public final class SingleDatabase: CommitPipeline {
         self.store = store
         committer = try LocalCommitter(store)
         checkpointer = Checkpointer()
-        checkpointer.start(note: note) { store }
+        // The thread of a chore outlives the close by a moment, and must not keep the store's memory from being returned.
+        checkpointer.start(note: note) { [weak store] in store }
         schemaKeeper.start({ store }, mayCommit: { !store.options.isReadOnly }) { [committer] in committer.commit($0) }
     }
 
