@@ -41,12 +41,14 @@ def unpack(data, at):
     if 0xC8 <= mark <= 0xCB:
         size = 1 << (mark - 0xC8)
         return int.from_bytes(data[at : at + size], "big", signed=True), at + size
-    if mark >= 0xD0:
+    if mark >= 0xCC:
         size = 1 << (mark & 3)
         count, kind = int.from_bytes(data[at : at + size], "big"), mark & 0xFC
         at += size
     else:
         count, kind = mark & 15, {0x80: 0xD0, 0x90: 0xD4, 0xA0: 0xD8, 0xB0: 0xDC}[mark & 0xF0]
+    if kind == 0xCC:
+        return bytes(data[at : at + count]), at + count
     if kind == 0xD0:
         return data[at : at + count].decode(), at + count
     if kind == 0xDC:
